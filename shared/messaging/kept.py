@@ -18,7 +18,7 @@ from shared.logs import get_logger
 
 log = get_logger(__name__)
 
-RETRY_SECONDS, AGAIN_SECONDS = 1.0, 60.0
+AGAIN_SECONDS = 60.0
 
 FIRST_TYPES = Path(__file__).with_name("first_types.txt").read_text("utf-8").split()
 """What all releases understand. The first ones do not mark events, so of other types nobody knows whether they did.
@@ -63,14 +63,9 @@ class KeptEvents:
     async def run(self) -> None:
         """Look for kept events until cancelled, because processes of the earlier release can still run for a while."""
         while True:
-            try:
-                await self.take_up()
-            except Exception as fault:  # probably the database; the events are still there
-                log.warning("kept_events_not_taken_up", fault=type(fault).__name__)
-                await asyncio.sleep(RETRY_SECONDS)
-            else:
-                self.are_taken_up.set()
-                await asyncio.sleep(AGAIN_SECONDS)
+            await self.take_up()
+            self.are_taken_up.set()
+            await asyncio.sleep(AGAIN_SECONDS)
 
     async def take_up(self) -> int:
         """Let the kept events wait for the handler again. Returns their number."""

@@ -3,6 +3,7 @@
 import asyncio
 import re
 from collections import Counter
+from contextlib import AsyncExitStack
 from dataclasses import replace
 
 import pytest
@@ -11,6 +12,7 @@ from sqlalchemy import text
 from shared import workers
 from shared.db.wakeups import Topic
 from shared.db.work import Database
+from shared.messaging import kept
 from shared.messaging.bus import Message, PublishResult
 from shared.messaging.memory import MemoryBus
 from shared.messaging.rabbit import RabbitBus
@@ -47,6 +49,7 @@ def _short_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(workers, "FIRST_PAUSE_SECONDS", 0.05)
     monkeypatch.setattr(workers, "LONGEST_PAUSE_SECONDS", 0.2)
     monkeypatch.setattr(workers, "PATIENCE_SECONDS", 1.0)
+    monkeypatch.setattr(kept, "AGAIN_SECONDS", 0.2)
 
 
 async def failures(app: RunningApp) -> Counter[str]:
@@ -104,7 +107,8 @@ async def test_every_part_counts_its_failures_while_the_database_is_away(
     """Also those that catch them, because they must keep what they have begun."""
     await fresh_topology(rabbit.url, ["notifications"])
     bus, server = RabbitBus(rabbit.url), Database(postgres.server.url(), zone=ZONE)
-    async with running(service, bus, parts=WORKER) as app:
+    async with running(service, bus, parts=WORKER) as app, AsyncExitStack() as stack:
+        stack.push_async_callback(server.close)
 
         async def arrives() -> bool:
             message = Message("one", "any", b"no event", to="notifications")
@@ -113,7 +117,8 @@ async def test_every_part_counts_its_failures_while_the_database_is_away(
         async def all_have_failed() -> bool:
             app.database.wakeups.wake(list(Topic))
             counted = await failures(app)
-            return all(counted[part] > 1 for part in parts)
+            is_seen = await readiness(app) == (503, "stopped")
+            return is_seen and all(counted[part] > 1 for part in parts)
 
         await eventually(arrives)
         each_minute = {f"timer {t.name}" for t in service.all_timers() if t.next_due is None}
@@ -124,11 +129,9 @@ async def test_every_part_counts_its_failures_while_the_database_is_away(
         await read_value(server, text(END_ALL), name=name)
         assert await arrives()
         await eventually(all_have_failed)
-        assert await readiness(app) == (503, "stopped")
         await read_value(server, text(f"ALTER DATABASE {name} ALLOW_CONNECTIONS true"))
 
         async def is_mended() -> bool:
             return await readiness(app) == (200, "ok")
 
         await eventually(is_mended)
-    await server.close()
