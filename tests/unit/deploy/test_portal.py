@@ -70,8 +70,7 @@ async def send(
     sign_in = SignIn(
         http, http, provider="", client_id="x", audience="x", url="http://x", roles_claim="roles"
     )
-    app = Starlette(routes=Portal(http, lambda: [document], ZONE, sign_in).routes())
-    app.state.public_url = "https://x"
+    app = Starlette(routes=Portal(http, lambda: [document], ZONE, "https://x", sign_in).routes())
     async with httpx.AsyncClient(
         transport=httpx.ASGITransport(app), base_url="http://x", cookies={TOKEN: "a.b.c"}
     ) as visitor:
@@ -190,7 +189,7 @@ async def fill_in(
     sign_in = SignIn(
         http, http, provider="", client_id="x", audience="x", url="http://x", roles_claim="roles"
     )
-    app = Starlette(routes=Portal(http, lambda: described, ZONE, sign_in).routes())
+    app = Starlette(routes=Portal(http, lambda: described, ZONE, "http://x", sign_in).routes())
     files = {name: value for name, value in fields.items() if isinstance(value, tuple)}
     async with httpx.AsyncClient(
         transport=httpx.ASGITransport(app), base_url="http://x", cookies={TOKEN: "a.b.c"}
@@ -275,7 +274,7 @@ async def test_a_representative_can_act_for_itself_until_somebody_else_signs_in(
     sign_in = SignIn(
         http, http, provider="http://p", client_id="", audience="", url="http://x", roles_claim=""
     )
-    app = Starlette(routes=Portal(http, list, ZONE, sign_in).routes())
+    app = Starlette(routes=Portal(http, list, ZONE, "http://x", sign_in).routes())
     async with httpx.AsyncClient(
         transport=httpx.ASGITransport(app), base_url="http://x"
     ) as visitor:
@@ -329,7 +328,7 @@ async def test_pages_keep_their_token_while_the_provider_is_down() -> None:
     sign_in = SignIn(
         http, http, provider="http://p", client_id="", audience="", url="http://x", roles_claim=""
     )
-    app = Starlette(routes=Portal(http, list, ZONE, sign_in).routes())
+    app = Starlette(routes=Portal(http, list, ZONE, "http://x", sign_in).routes())
     issuer = DevelopmentIssuer(None, issuer="http://p", environment="development")
     old = issuer.token(sub="a", now=lambda: time.time() - LIFETIME_SECONDS + 60)
     async with httpx.AsyncClient(
@@ -367,7 +366,7 @@ async def test_the_page_of_the_public_log_says_if_there_is_none() -> None:
     http = httpx.AsyncClient(
         transport=httpx.MockTransport(lambda _: NOTHING), base_url="http://api.test"
     )
-    app = Starlette(routes=Portal(http, list, ZONE).routes())
+    app = Starlette(routes=Portal(http, list, ZONE, "http://x").routes())
     async with httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url="http://x") as them:
         assert "The association keeps no public log" in (await them.get("/en/log")).text
         assert "执行机构没有公开日志" in (await them.get("/zh/log")).text

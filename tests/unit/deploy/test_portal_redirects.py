@@ -20,7 +20,7 @@ async def ask(url: str) -> httpx.Response:
     api = httpx.AsyncClient(
         transport=httpx.MockTransport(lambda _: NOT_FOUND), base_url="http://api.test"
     )
-    app = Starlette(routes=Portal(api, list, ZONE).routes())
+    app = Starlette(routes=Portal(api, list, ZONE, "http://x").routes())
     async with httpx.AsyncClient(
         transport=httpx.ASGITransport(app), base_url="http://hub:8000"
     ) as visitor:

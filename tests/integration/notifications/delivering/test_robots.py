@@ -234,7 +234,7 @@ async def test_a_representative_adds_a_robot_on_the_pages(
     sign_in = SignIn(
         api, api, provider="", client_id="x", audience="x", url="http://x", roles_claim="roles"
     )
-    pages = Portal(api, lambda: [office.app.app.openapi()], ZONE, sign_in)
+    pages = Portal(api, lambda: [office.app.app.openapi()], ZONE, "http://x", sign_in)
     cookies = {TOKEN_COOKIE: token(f"rep of {unit}"), MEMBER: unit}
     transport = httpx.ASGITransport(app=Starlette(routes=pages.routes()))
     async with (
