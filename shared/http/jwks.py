@@ -35,6 +35,10 @@ class BadKeySet(Exception):
     """The issuer's response contains no usable set of public keys."""
 
 
+class NoKeys(ConnectionError):
+    """The issuer has sent no keys yet, or none for a day. So it is not known whether a token is valid."""
+
+
 def read_keys(answer: bytes, algorithms: Collection[Algorithm]) -> "dict[KeyName, PyJWK]":
     """The usable keys of a JWKS. Each key is bound to a single algorithm. Those for different ones can share a ``kid``.
 
@@ -119,13 +123,14 @@ class IssuerKeys:
         self._fetching = asyncio.Lock()
 
     async def find(self, name: KeyName) -> "PyJWK | None":
-        """The key with this name, or None if the issuer has no such usable key."""
+        """The key with this name, or None if the issuer has no such usable key. Raises NoKeys."""
         if self._needs_refresh(name):
             async with self._fetching:
                 if self._needs_refresh(name):  # another caller may have refreshed them meanwhile
                     await self._refresh()
-        is_usable = self._clock() - self._fetched_at < STALE_SECONDS
-        return self._keys.get(name) if is_usable else None
+        if self._clock() - self._fetched_at >= STALE_SECONDS:
+            raise NoKeys
+        return self._keys.get(name)
 
     def _needs_refresh(self, name: KeyName) -> bool:
         now = self._clock()

@@ -11,6 +11,7 @@ from jwt.algorithms import Algorithm, get_default_algorithms
 from jwt.utils import base64url_encode
 from starlette.types import Receive, Scope, Send
 
+from shared.http.jwks import NoKeys
 from shared.http.tokens import BadToken, TokenVerifier
 from shared.kernel.actor import Actor, Issuer
 
@@ -142,6 +143,13 @@ class Bench:
         try:
             await self.verifier.verify(shown)
         except BadToken:
+            return True
+        return False
+
+    async def cannot_tell(self, shown: str) -> bool:
+        try:
+            await self.verifier.verify(shown)
+        except NoKeys:
             return True
         return False
 

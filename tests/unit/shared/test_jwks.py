@@ -64,7 +64,7 @@ HOSTILE: dict[str, KeyServer] = {
 async def test_no_key_is_accepted_from_an_invalid_response(server: KeyServer) -> None:
     bench = Bench(server)
     for key in (ED, EC, RSA, SHORT_RSA):
-        assert await bench.refuses(token(key))
+        assert await bench.cannot_tell(token(key))
 
 
 @pytest.mark.parametrize("server", HOSTILE.values(), ids=list(HOSTILE))
@@ -98,8 +98,8 @@ async def test_two_keys_of_one_kind_with_the_same_id_are_ignored_and_others_work
     assert await bench.verify(token(EC))
 
 
-async def test_an_error_of_the_transport_raises_bad_token() -> None:
-    assert await Bench(KeyServer(answer=object())).refuses(token())
+async def test_after_an_error_of_the_transport_a_token_is_neither_accepted_nor_refused() -> None:
+    assert await Bench(KeyServer(answer=object())).cannot_tell(token())
 
 
 async def test_fetching_keys_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -107,7 +107,7 @@ async def test_fetching_keys_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
     server = KeyServer()
     server.is_stuck = True
     bench = Bench(server)
-    assert await bench.refuses(token())
+    assert await bench.cannot_tell(token())
     server.is_stuck = False
     bench.clock.now += 5
     assert await bench.verify(token())
@@ -133,7 +133,7 @@ async def test_without_any_keys_the_fetch_is_retried_every_five_seconds() -> Non
     bench = Bench(KeyServer(status=500))
     for second in range(10):
         bench.clock.now = NOW + second
-        assert await bench.refuses(token(sub=f"u{second}"))
+        assert await bench.cannot_tell(token(sub=f"u{second}"))
     assert bench.server.fetches == 2
 
 
@@ -152,7 +152,7 @@ async def test_cached_keys_are_used_for_one_day_if_the_issuer_fails() -> None:
     bench.clock.now = NOW + DAY - 1
     assert await bench.verify(bench.token())
     bench.clock.now = NOW + DAY
-    assert await bench.refuses(bench.token())
+    assert await bench.cannot_tell(bench.token())
     bench.server.status = 200
     bench.clock.now += MINUTE
     assert await bench.verify(bench.token())
