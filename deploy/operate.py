@@ -81,9 +81,10 @@ def topology(
     from deploy.declared import services
     from deploy.docker.broker_users import make_broker_users, vhost_of
     from shared.messaging.rabbit import declare_topology
-    from shared.settings import SuiteSettings
+    from shared.settings import SuiteSettings, ending_if_refused
 
-    broker = SuiteSettings().broker()
+    with ending_if_refused():
+        broker = SuiteSettings().broker()
     names = [service.name for service in services()]
     with _as_administrator("RABBITMQ_PASSWORD"):
         asyncio.run(declare_topology(broker, names))

@@ -3,7 +3,6 @@
 import argparse
 import asyncio
 import gc
-import sys
 from collections.abc import Callable, Sequence
 from functools import partial
 from pathlib import Path
@@ -23,7 +22,7 @@ from shared.http.framing import Framing
 from shared.http.metrics import count_together
 from shared.messaging.rabbit import RabbitBus
 from shared.service import ALL_PARTS, Part, Service, create_app
-from shared.settings import reasons
+from shared.settings import ending_if_refused
 from shared.tracing import export_traces
 
 IS_ADVANCED = text("SELECT EXISTS (SELECT FROM test_clock WHERE advance <> interval '0')")
@@ -47,14 +46,12 @@ def main(declare: Callable[[], Service], arguments: Sequence[str] | None = None)
     """Serve the declared service until SIGTERM. ``--parts`` selects the parts that each process runs."""
     options = options_in(arguments)
     parts = frozenset(Part(part) for part in options.parts.split(","))
-    try:
+    with ending_if_refused():
         service = declare()
         service.suite.broker()  # refuses an empty URL, which would mean a broker on this machine
         if service.suite.ca_file:
             service.suite.tls()  # refuses a file that it cannot read
         asyncio.run(refuse_advanced_clock(service))
-    except ValueError as refusal:  # with a traceback, the reason would be hard to find
-        sys.exit(f"gongyue does not start: {'; '.join(reasons(refusal))}")
     create = partial(standalone, declare, parts)
     address = {"host": options.host, "port": options.port}
     if options.workers == 1:

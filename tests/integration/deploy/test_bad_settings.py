@@ -5,9 +5,12 @@ import socket
 import subprocess
 import sys
 import traceback
+from pathlib import Path
 
 import pytest
+from typer.testing import CliRunner
 
+from deploy.cli import app
 from services.cases.settings import CasesSettings
 from services.notifications.settings import NotificationsSettings
 from shared.settings import ServiceSettings, SuiteSettings, mail_server, reasons
@@ -109,3 +112,13 @@ def test_a_service_does_not_start_with_a_bad_setting_and_says_which(
     assert started.stderr.startswith(f"gongyue does not start: {variable}")
     assert len(started.stderr.splitlines()) == 1
     assert SECRET not in started.stderr + started.stdout
+
+
+@pytest.mark.parametrize("command", ["issuer", "hub", "migrate", "topology", "backup new.zip"])
+def test_a_command_names_a_bad_setting_without_a_traceback(
+    command: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    ended = CliRunner().invoke(app, command, env={"GONGYUE_ZONE": "Asia/Shangri-La"})
+    assert isinstance(ended.exception, SystemExit)
+    assert ended.output.startswith("gongyue does not start: GONGYUE_ZONE")
