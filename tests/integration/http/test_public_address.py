@@ -78,11 +78,14 @@ class Reader:
     ``faults``: links that lead nowhere, and responses that name a server inside.
     """
 
-    def __init__(self, http: httpx.AsyncClient, cookies: str) -> None:
+    def __init__(self, http: httpx.AsyncClient, cookies: str, token: str | None) -> None:
         self._http = http
         self._headers = {"Cookie": cookies}
+        if token:  # spreadsheets have addresses of the API, which knows no cookies
+            self._headers["Authorization"] = f"Bearer {token}"
         self.seen = {*NO_PAGES}
         self.faults: list[str] = []
+        self._found_on: dict[str, str] = {}
 
     async def follow(self, paths: Sequence[str]) -> None:
         """Read ``paths``, and all that they lead to."""
@@ -92,13 +95,15 @@ class Reader:
             kind = ID.sub("*", path.partition("?")[0])
             if kind not in self.seen:
                 self.seen.add(kind)
-                waiting += self.read(path, await self._http.get(path, headers=self._headers))
+                links = self.read(path, await self._http.get(path, headers=self._headers))
+                self._found_on |= dict.fromkeys(links, path)
+                waiting += links
 
     def read(self, path: str, answer: httpx.Response) -> list[str]:
         """The links in a response, without their queries, because these have no end."""
         said = f"{answer.headers} {answer.text}"
         if answer.status_code == 404 or answer.is_server_error or "127.0.0.1:" in said:
-            self.faults.append(f"{path}: {answer.status_code}")
+            self.faults.append(f"{path}, on {self._found_on.get(path)}: {answer.status_code}")
         if "location" in answer.headers:
             return self._own([answer.headers["location"]])
         found = (unescape(one or other) for one, other in LINKS.findall(answer.text))
@@ -114,7 +119,7 @@ async def test_every_address_leads_to_the_public_one(
     world: World, deployment: httpx.AsyncClient, who: Who
 ) -> None:
     cookies = f"{TOKEN}={world.bearer(who) or ''}; {MEMBER}={world.own}"
-    reader = Reader(deployment, cookies)
+    reader = Reader(deployment, cookies, world.bearer(who))
     await reader.follow(["/", "/docs", "/sign-in", *DOCUMENTS, *SLASHES])
     assert reader.seen.issuperset({"/zh/members/*", "/en/convention", "/issuer/authorize"})
     if who is Who.FULL:

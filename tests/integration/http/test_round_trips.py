@@ -109,7 +109,8 @@ async def test_an_unchanged_convention_is_not_read_again(world: World) -> None:
     request = await REQUESTS["amendments", "read_convention"](world)
     etag = (await world.send(request)).headers["etag"]
     known, count = await _send(world, request, **{"If-None-Match": etag})
-    assert (known.status_code, known.content, known.headers["etag"], count) == (304, b"", etag, 1)
+    assert (known.status_code, known.content, known.headers["etag"]) == (304, b"", etag)
+    assert count <= 1  # none if the service has asked within the last second
     await world.send(await REQUESTS["amendments", "issue_interpretation"](world))
     changed, _ = await _send(world, request, **{"If-None-Match": etag})
     assert changed.status_code == 200

@@ -109,7 +109,10 @@ async def test_a_failed_event_can_be_retried_before_its_next_attempt(app: Runnin
     """It can wait for an hour, although its cause is mended."""
     operator, listener = app.as_("operator", Role.OPERATOR), Listener(app)
     event_id = await listener.receive("app_1", 1)
-    later = "UPDATE incoming_events SET attempts = 6, next_attempt_at = now() + interval '1 hour'"
+    later = """
+        UPDATE incoming_events
+        SET attempts = 6, last_error = 'LookupError', next_attempt_at = now() + interval '1 hour'
+    """
     async with app.database.begin() as work:
         await work.run(text(later))
     listener.refuses = False

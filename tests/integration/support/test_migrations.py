@@ -13,7 +13,8 @@ from tests.support.postgres import TestPostgres
 def test_first_revision_creates_the_declared_tables(tmp_path: Path, postgres: TestPostgres) -> None:
     service = replace(notifications(), migrations=tmp_path)
     revision = next_revision(service, postgres.clone("empty", lambda _url: None))
-    assert "incoming_events" not in revision  # one line creates the tables that all services share
+    assert "create_table('notices'" in revision
+    assert "create_table('incoming_events'" not in revision  # one line creates the common tables
 
     (tmp_path / "versions").mkdir()
     (tmp_path / "versions" / "0001_first.py").write_text(revision)

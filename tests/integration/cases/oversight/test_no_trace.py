@@ -41,6 +41,12 @@ async def all_rows(world: World) -> Mapping[str, Any]:
         }
 
 
+async def all_metrics(world: World) -> list[bytes]:
+    """The metrics, without the difference between two clocks, which is never the same."""
+    lines = (await world.apps["cases"].state.metrics.exposition()).splitlines()
+    return [line for line in lines if not line.startswith(b"clock_ahead_seconds")]
+
+
 async def use_every_route(world: World) -> None:
     """Call every route once successfully and once with an error. The routes must ignore the request headers."""
     for fresh in OVERSIGHT_REQUESTS:
@@ -59,14 +65,13 @@ async def test_reports_change_no_response_row_log_or_metric(
     async with peopled_world(postgres) as world:
         dispute = {"parties": [world.other], "text": "未经许可使用数据。"}
         await world.as_(Who.FULL).post("/v1/disputes", dispute, expect=201)
-        metrics = world.apps["cases"].state.metrics
         shown, stored = await all_responses(world), await all_rows(world)
-        measured = await metrics.exposition()
+        measured = await all_metrics(world)
         caplog.clear()
         with caplog.at_level(logging.INFO):
             await use_every_route(world)
         assert caplog.text == ""
-        assert await metrics.exposition() == measured
+        assert await all_metrics(world) == measured
         assert await all_rows(world) == stored
         assert await all_responses(world) == shown
         assert shown["/v1/disputes", Who.OTHER][1]["items"]
