@@ -277,6 +277,20 @@ def test_make_env_leaves_out_the_containers_that_own_servers_replace(tmp_path: P
     assert written["GONGYUE_BROKER_MANAGEMENT_URL"] == ""
 
 
+@pytest.mark.parametrize(
+    ("written", "is_cut"),
+    [("{}", True), ('"{}"', True), ("'{}'", False), ("smtp://host # costs $five", False)],
+)
+def test_make_env_warns_of_a_password_that_compose_would_cut(
+    written: str, is_cut: bool, tmp_path: Path
+) -> None:
+    file = tmp_path / "env"
+    file.write_text(f"NOTIFICATIONS_SMTP_URL={written.format('smtps://li:pa$word@host')}\n")
+    said = make_env(file).stderr
+    assert ("NOTIFICATIONS_SMTP_URL has a $" in said) == is_cut
+    assert "word" not in said
+
+
 def test_images_install_locked_versions() -> None:
     def pins(file: str) -> set[str]:
         return set(re.findall(r"^\S+==\S+", (ROOT / file).read_text(encoding="utf-8"), re.M))
