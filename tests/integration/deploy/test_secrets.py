@@ -127,3 +127,17 @@ def test_only_drawn_secrets_can_be_named(run: Run, checkout: Path) -> None:
         refused = run(f"{NEW_SECRETS} POSTGRES_PASSWORD {name}")
         assert (refused.returncode, "is no secret that" in refused.stderr) == (1, True)
     assert (checkout / ".env").read_bytes() == before
+
+
+def test_servers_of_your_own_keep_their_passwords(tmp_path: Path) -> None:
+    shutil.copytree(ROOT / "deploy" / "docker", tmp_path / "deploy" / "docker")
+    shutil.copy(ROOT / "docker-compose.yml", tmp_path)
+    own = [f"{s.name.upper()}_DATABASE_URL=postgresql+asyncpg://db/{s.name}" for s in services()]
+    file = tmp_path / ".env"
+    file.write_text("\n".join([SETTINGS, *own, "GONGYUE_BROKER_URL=amqps://mq/gongyue"]))
+    assert make_env(file).returncode == 0
+    before = dotenv_values(file)
+    with Machine() as machine:  # its Compose ends at once: this checkout has nothing to build
+        machine.run(NEW_SECRETS, folder=tmp_path)
+    keys = {"CASES_RECEIPT_KEY", "NOTIFICATIONS_LOG_KEYS", "NOTIFICATIONS_WEBHOOK_KEYS"}
+    check_replaced(before, dotenv_values(file), keys)
