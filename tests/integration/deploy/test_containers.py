@@ -1,4 +1,4 @@
-"""The way of ``docs/operating.md``, word by word: from an empty machine to the first officer signed in, and to a backup.
+"""The way of ``docs/operating.md``, word by word: from an empty machine to the first officer signed in, to a backup, and back from it.
 
 So each container of ``docker-compose.yml`` starts with the settings that Compose gives it.
 """
@@ -19,22 +19,22 @@ from deploy.portal.sign_in import TOKEN
 from tests.architecture.source_code import ROOT
 from tests.support.containers import Machine
 from tests.support.containers.proxy import TlsProxy
-from tests.support.mailbox import mailbox
+from tests.support.mailbox import Mailbox, mailbox
 
 URL = "https://gongyue.association.cn"
 MAIL_HOST = "mail.association.cn"
 SETTINGS = {
     "GONGYUE_PUBLIC_URL": URL,
-    "GONGYUE_OFFICERS": "li@association.cn secretary registrar",
+    "GONGYUE_OFFICERS": "li@association.cn secretary registrar, wang@association.cn registrar",
     "NOTIFICATIONS_SMTP_URL": f"smtp://{MAIL_HOST}:25",
     "NOTIFICATIONS_MAIL_FROM": "office@association.cn",
     "CASES_AUTHORITY_KEY": "ab" * 32,
 }
-OFFICER = "li@association.cn"
 MANUAL = (ROOT / "docs" / "operating.md").read_text(encoding="utf-8")
 COPY, FILL, START, CHECK = re.findall(r"```sh\n(.*?)```", MANUAL, re.DOTALL)[0].splitlines()
 (CRONTAB,) = re.findall(r"```text\n(30 2 .*)\n```", MANUAL)
 (SAVE_KEYS,) = re.findall(r"^docker compose exec -T issuer tar --create .*$", MANUAL, re.MULTILINE)
+(RESTORE,) = re.findall(r"```sh\n([^`]* gongyue restore [^`]*)```", MANUAL)
 
 pytestmark = pytest.mark.timeout(900)
 """The first test starts everything: 14 containers, on a machine that may be busy."""
@@ -77,13 +77,41 @@ def as_cron_runs(line: str) -> str:
     return re.split(r"(?<!\\)%", command)[0].replace(r"\%", "%")
 
 
-def test_every_container_is_healthy(machine: Machine, checkout: Path) -> None:
+def health(machine: Machine, checkout: Path) -> dict[str, str]:
+    """The health of each container, or how it has ended."""
     shown = machine.run("docker compose ps --all --format json", folder=checkout).stdout
-    states = {line["Service"]: line for line in map(json.loads, shown.splitlines())}
-    jobs = {"migrate", "topology"}
-    assert {"issuer", "gateway", "hub"} | jobs <= states.keys()
-    assert {name for name, state in states.items() if state["Health"] != "healthy"} == jobs
-    assert {states[job]["ExitCode"] for job in jobs} == {0}
+    return {
+        line["Service"]: line["Health"]
+        if line["State"] == "running"
+        else f"exited with {line['ExitCode']}"
+        for line in map(json.loads, shown.splitlines())
+    }
+
+
+async def sign_in(
+    machine: Machine, mails: Mailbox, officer: str, app: TOTP | None = None
+) -> tuple[list[str], TOTP]:
+    """Sign in with the authenticator ``app``, or set one up. Returns the roles in the token, and the app."""
+    proxy = TlsProxy(machine.port(8000))
+    async with httpx.AsyncClient(
+        transport=proxy, base_url=URL, follow_redirects=True, timeout=60
+    ) as visitor:
+        form = (await visitor.get("/sign-in?to=/livez")).url
+        await visitor.post(form, data={"address": officer})
+        code = str(mails.to(officer)[-1]["Subject"])[:9]
+        page = await visitor.post(form, data={"code": code})
+        secrets = re.findall("<code>([A-Z2-7]{32})</code>", page.text)
+        assert len(secrets) == (app is None), "only the first sign-in sets up an app"
+        app = app or TOTP(secrets[0])
+        await visitor.post(form, data={"number": app.now()})
+        return jwt.decode(visitor.cookies[TOKEN], options={"verify_signature": False})["roles"], app
+
+
+def test_every_container_is_healthy(machine: Machine, checkout: Path) -> None:
+    found = health(machine, checkout)
+    assert {"issuer", "gateway", "hub"} <= found.keys()
+    others = {name: state for name, state in found.items() if state != "healthy"}
+    assert others == {"migrate": "exited with 0", "topology": "exited with 0"}
 
 
 async def test_nothing_is_wrong_and_the_first_officer_signs_in(
@@ -92,28 +120,39 @@ async def test_nothing_is_wrong_and_the_first_officer_signs_in(
     async with mailbox(listener=machine.listen(MAIL_HOST, 25)) as mails:
         checked = await asyncio.to_thread(machine.run, CHECK, folder=checkout)
         assert checked.returncode == 0, checked.stdout
-        proxy = TlsProxy(machine.port(8000))
-        async with httpx.AsyncClient(
-            transport=proxy, base_url=URL, follow_redirects=True, timeout=60
-        ) as visitor:
-            form = (await visitor.get("/sign-in?to=/livez")).url
-            await visitor.post(form, data={"address": OFFICER})
-            code = str(mails.to(OFFICER)[0]["Subject"])[:9]
-            page = await visitor.post(form, data={"code": code})
-            (secret,) = re.findall("<code>([A-Z2-7]{32})</code>", page.text)
-            await visitor.post(form, data={"number": TOTP(secret).now()})
-            roles = jwt.decode(visitor.cookies[TOKEN], options={"verify_signature": False})["roles"]
-            assert roles == ["registrar", "secretary"]
+        roles, _ = await sign_in(machine, mails, "li@association.cn")
+        assert roles == ["registrar", "secretary"]
 
 
-def test_cron_makes_a_backup(machine: Machine, checkout: Path) -> None:
-    machine.run(f"ln -s {checkout} /srv/gongyue", check=True)
-    made = machine.run(as_cron_runs(CRONTAB), folder=Path("/"))
-    assert made.returncode == 0, made.stderr
-    assert machine.run(SAVE_KEYS, folder=checkout).returncode == 0
-    kept = machine.run("ls /srv/backups && tar --list --file /srv/backups/sign-in.tar").stdout
-    assert re.search(r"^20\d\d-\d\d-\d\d\.zip$", kept, re.MULTILINE)
-    assert "keys/issuer.json" in kept
+async def test_cron_makes_a_backup_after_whose_restoration_officers_sign_in_as_before(
+    machine: Machine, checkout: Path
+) -> None:
+    async def run(command: str, folder: Path = checkout) -> str:
+        done = await asyncio.to_thread(machine.run, f"set -e\n{command}", folder=folder)
+        assert done.returncode == 0, done.stdout + done.stderr
+        return done.stdout
+
+    async with mailbox(listener=machine.listen(MAIL_HOST, 25)) as mails:
+        _, app = await sign_in(machine, mails, "wang@association.cn")
+        await run(f"ln -s {checkout} /srv/gongyue")
+        await run(as_cron_runs(CRONTAB), Path("/"))
+        await run(SAVE_KEYS)
+        (backup,) = re.findall(r"20\d\d-\d\d-\d\d\.zip", await run("ls /srv/backups"))
+        await run("docker compose down --volumes")
+        await run(RESTORE.replace("2026-12-21.zip", backup))
+        roles, _ = await sign_in(machine, mails, "wang@association.cn", app)
+        assert roles == ["registrar"]
+
+
+@pytest.mark.soak
+def test_everything_comes_back_after_a_power_cut(machine: Machine, checkout: Path) -> None:
+    """Docker then starts all containers at once, without the order of the compose file."""
+    running = "$(docker compose ps | cut -f 2)"
+    cut = f"all={running} && docker compose kill $all && docker compose restart $all"
+    assert machine.run(cut, folder=checkout).returncode == 0
+    wait = "while docker compose ps | grep -qv '\thealthy'; do sleep 1; done"
+    machine.run(wait, folder=checkout, timeout=600)
+    assert set(health(machine, checkout).values()) == {"healthy", "exited with 0"}
 
 
 def test_a_wrong_setting_is_noticed(machine: Machine, checkout: Path) -> None:
