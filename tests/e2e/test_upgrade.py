@@ -2,9 +2,11 @@
 
 import asyncio
 import os
+import shutil
 import subprocess
 import sys
 import time
+from collections import defaultdict
 from collections.abc import AsyncIterator, Callable, Mapping, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, field
@@ -16,20 +18,25 @@ from typing import Any
 import httpx
 import pytest
 
+from deploy.declared import services as declared
 from deploy.embedded.member_list import invented_identifier
-from deploy.issuer import DevelopmentIssuer
+from deploy.issuer import DevelopmentIssuer, Signer
 from shared.service import Service
+from shared.settings import OWN_ISSUER
 from tests.architecture.source_code import ROOT
+from tests.integration.deploy.test_secrets import SETTINGS
 from tests.support.broker import RabbitNode
+from tests.support.containers import Machine
 from tests.support.postgres import TestPostgres, connected
 from tests.support.releases import RELEASED, next_release, release_of
 from tests.support.topologies import ISSUER, ServiceProcess, declared_on, served_keys
 from tests.support.topology import fresh_topology
 
-pytestmark = [pytest.mark.soak, pytest.mark.rabbit, pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.soak, pytest.mark.rabbit, pytest.mark.timeout(1800)]
 
 PER_SECOND = 5
 PROCESSES = 2
+UPGRADE = "sh deploy/docker/upgrade"
 
 
 @dataclass
@@ -44,14 +51,28 @@ class People:
     applied: set[str] = field(default_factory=set)
     slowest: float = 0
 
-    async def work(self) -> None:
+    @asynccontextmanager
+    async def working(self) -> AsyncIterator[None]:
+        """Work during the block, and print how it went."""
+        working = asyncio.create_task(self._work())
+        try:
+            yield
+        finally:
+            working.cancel()
+            await working
+        sys.stdout.write(
+            f"\n{self.sent} requests, {len(self.repeated)} failed at the first try, {len(self.failed)} at the second;"
+            f" the slowest took {self.slowest:.1f} s\n"
+        )
+
+    async def _work(self) -> None:
         """Send requests until cancelled, then wait for their answers."""
         numbers = count(1)
         requests = cycle(
             (self._apply, self._report, *map(self._read, ("members", "rulebook", "feed.atom")))
         )
         async with (
-            httpx.AsyncClient(timeout=10, trust_env=False) as http,
+            httpx.AsyncClient(timeout=60, trust_env=False) as http,
             asyncio.TaskGroup() as open,
         ):
             try:
@@ -143,37 +164,59 @@ async def running(
         yield processes
 
 
-@pytest.mark.parametrize("kind", ["from the first release", "to the next release and back"])
-async def test_people_work_on_during_an_upgrade(
-    kind: str, postgres: TestPostgres, rabbit: RabbitNode, tmp_path: Path
+async def test_processes_of_the_first_release_and_of_this_one_work_side_by_side(
+    postgres: TestPostgres, rabbit: RabbitNode, tmp_path: Path
 ) -> None:
     issuer = DevelopmentIssuer(None, issuer=ISSUER, environment="development")
     administrator = postgres.server.url().replace("+asyncpg", "")
     async with served_keys(issuer) as jwks_url:
         services = declared_on(postgres, rabbit, jwks_url)
-        if kind == "from the first release":
-            steps = [await asyncio.to_thread(release_of, RELEASED[0], tmp_path / "before"), ROOT]
-        else:
-            steps = [ROOT, await asyncio.to_thread(next_release, services, tmp_path / "next"), ROOT]
-        await asyncio.to_thread(migrate, steps[0], services, administrator)
+        before = await asyncio.to_thread(release_of, RELEASED[0], tmp_path / "before")
+        await asyncio.to_thread(migrate, before, services, administrator)
         await fresh_topology(rabbit.url, [service.name for service in services])
-        async with running(services, steps[0], jwks_url, rabbit.url) as processes:
+        async with running(services, before, jwks_url, rabbit.url) as processes:
             people = People(
                 {name: [p.port for p in pair] for name, pair in processes.items()},
                 lambda sub: issuer.token(sub=sub),
             )
-            working = asyncio.create_task(people.work())
-            for folder in steps[1:]:
-                await asyncio.to_thread(migrate, folder, services, administrator)
+            async with people.working():
+                await asyncio.to_thread(migrate, ROOT, services, administrator)
                 for process in (p for pair in processes.values() for p in pair):
-                    await process.replace(folder)
-            working.cancel()
-            await working
-    sys.stdout.write(
-        f"\n{kind}: {people.sent} requests, {len(people.repeated)} repeated once, {len(people.failed)} failed,"
-        f" the slowest took {people.slowest:.1f} s\n"
-    )
+                    await process.replace(ROOT)
     assert people.failed == []
     async with connected(services[0].settings.database_url.get_secret_value()) as db:
         stored = {row["id"] for row in await db.fetch("SELECT id FROM applications")}
     assert stored == people.applied
+
+
+async def test_people_work_on_during_the_upgrade_of_the_manual_and_the_way_back(
+    tmp_path: Path,
+) -> None:
+    this, later = tmp_path / "this", tmp_path / "later"
+    next_release([], this)
+    next_release(declared(), later)
+    (this / ".env").write_text(SETTINGS)
+    for folder in (this, later):
+        shutil.copy(ROOT / "docker-compose.yml", folder)
+    with Machine() as machine:
+
+        async def run(command: str) -> str:
+            done = await asyncio.to_thread(machine.run, command, folder=this)
+            assert done.returncode == 0, done.stderr
+            return done.stdout
+
+        await run("sh deploy/docker/make-env && docker compose up --detach --build --wait")
+        await run(f"docker compose exec -T issuer cat /data/keys/issuer.json >{tmp_path}/key")
+        signer = Signer(tmp_path / "key", issuer=OWN_ISSUER)
+        gateway = [machine.port(8000)] * PROCESSES
+        people = People(defaultdict(lambda: gateway), lambda sub: signer.token(sub=sub))
+        async with people.working():
+            await run(f"mv services ../earlier && cp -r {later}/services . && {UPGRADE}")
+            await run(f"rm -r services && mv ../earlier services && {UPGRADE}")
+        psql = "psql --username postgres --dbname membership --tuples-only"
+        stored = await run(
+            f"docker compose exec -T postgres {psql} -c 'SELECT id FROM applications'"
+        )
+    assert people.failed == []
+    assert len(people.repeated) <= people.sent / 100
+    assert set(stored.split()) == people.applied

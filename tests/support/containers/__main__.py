@@ -30,6 +30,9 @@ class Compose:
         for name in given.names or self._file.services:
             self._image(name, anew=True)
 
+    def config(self, _given: Namespace) -> None:
+        print(*self._file.chosen([]), sep="\n")
+
     def up(self, given: Namespace) -> None:
         names = self._file.chosen(given.names, alone=given.no_deps)
         self._converge(names, build=given.build)
@@ -191,6 +194,7 @@ def arguments() -> ArgumentParser:
         return parser
 
     command("build")
+    command("config", names=None).add_argument("--services", action="store_true", required=True)
     command("up", "--build", "--wait", "--no-deps").add_argument(
         "--detach", "-d", action="store_true", required=True
     )
