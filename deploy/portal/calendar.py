@@ -76,7 +76,7 @@ async def _part(api: Api, path: str) -> Any:
 def _event(due: Mapping[str, Any], today: datetime, words: Words) -> Event:
     """The last day as an event of the whole day. It keeps its ``uid`` if the day moves."""
     last_day, about = date.fromisoformat(due["due_on"]), due["url"].rpartition("/")[2]
-    then = words.name(f"then.{due['then'] or 'over'}")
+    then = words.then(due)
     event = Event()
     event.add("uid", f"{about}.{due['rule']}@gongyue")
     event.add("dtstamp", today)

@@ -1,6 +1,7 @@
 """The timers of the membership service."""
 
 from collections.abc import Sequence
+from functools import partial
 
 from services.membership.store.imports import first_unfinished_at
 from services.membership.store.members import next_due_at
@@ -33,7 +34,11 @@ def timers(development_issuer: str | None, addresses: Addresses | None = None) -
             next_unsigned_at,
         ),
         Timer(
-            "remind_of_applications", in_one_transaction(remind_of_applications), next_reminder_at
+            "remind_of_applications",
+            in_one_transaction(
+                partial(remind_of_applications, issuer=addresses and addresses.issuer)
+            ),
+            next_reminder_at,
         ),
         Timer(
             "apply_pending_particulars",

@@ -251,6 +251,7 @@ class ApplicationAdvanced(
 ):
     """Something happened to an application of which the applicant must hear. ``email``: the address in the application.
 
+    Each signatory who signs in by e-mail gets a further event of the stages ``approved`` and ``unsigned``.
     ``due_on``: after its approval, the last day for the signature.
     """
 

@@ -15,6 +15,7 @@ from shared.http.route import CurrentActor, CurrentReading, CurrentWork, PublicU
 from shared.http.router import access, new_router
 from shared.http.strict import Body
 from shared.http.views import BasisOut, View, sent, shown
+from shared.http.withheld import WithheldActions, WithheldOut
 from shared.kernel.actor import Actor, Former, Scope
 from shared.kernel.agenda import LONG_AGO, Due, Span
 from shared.kernel.errors import NotFound
@@ -64,6 +65,7 @@ class DueOut(BasisOut):
         Field(description="What the service does then. Null: only the chance to act is over."),
     ]
     reminders: list[datetime]
+    withheld_actions: WithheldActions = ()
 
 
 class AgendaOut(View):
@@ -194,6 +196,7 @@ def _agenda(
             is_mine=due.is_mine,
             then=due.then,
             reminders=list(due.reminders),
+            withheld_actions=WithheldOut.all_of(due.withheld),
         )
         for due in wanted
     ]

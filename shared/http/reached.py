@@ -15,6 +15,7 @@ from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
 from shared.kernel.errors import Refusal
+from shared.kernel.lifecycle import withheld_by
 
 CODE = (
     "services.",
@@ -51,6 +52,7 @@ def reached_by(handler: Callable[..., Any], *others: Callable[..., Any], reads: 
     names: set[str] = set()
     cases: list[tuple[Any, Any]] = []
     seen: dict[int, Any] = {}
+    only_asks = {withheld_by.__name__, *([Refusal.__name__] if reads else [])}
 
     def new(values: Iterable[Any]) -> list[Any]:
         unseen = {id(value): value for value in values if id(value) not in seen}
@@ -62,7 +64,7 @@ def reached_by(handler: Callable[..., Any], *others: Callable[..., Any], reads: 
         value = waiting.pop()
         if isinstance(value, FunctionType):
             inside = _inside(value, service)
-            if inside is not None and not (reads and Refusal.__name__ in inside.names):
+            if inside is not None and inside.names.isdisjoint(only_asks):
                 names |= inside.names
                 headers |= inside.headers
                 waiting += new(inside.values)

@@ -1,9 +1,10 @@
 """The agenda: what falls due next, whom it binds, and what the service does by itself when nobody acts."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import UTC, datetime
 
+from shared.kernel.lifecycle import Withheld
 from shared.kernel.rulebook import Basis
 
 LONG_AGO = datetime.min.replace(tzinfo=UTC)
@@ -15,7 +16,8 @@ class Due:
 
     ``path``: of the object concerned, below ``/v1``. ``ends_at``: the end of the last day. ``binds``: the capacities or roles that
     must act, or can. ``is_mine``: they include the reader. ``then``: the action that the service takes at ``ends_at``, None if
-    only the chance to act is over. ``reminders``: when the service reminds those who are bound.
+    only the chance to act is over. ``reminders``: when the service reminds those who are bound. ``withheld``: what is due, but
+    must be done by another person than the reader.
     """
 
     path: str
@@ -27,6 +29,7 @@ class Due:
     is_mine: bool
     then: str | None
     reminders: tuple[datetime, ...] = ()
+    withheld: Withheld = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True)

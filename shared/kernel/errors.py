@@ -23,12 +23,15 @@ class Refusal(Exception):
     ``errors`` lists the places with errors, each with a ``code`` and usually a ``pointer`` (RFC 6901) into the request body.
     ``pointers`` is short for errors with the fact ``reason`` as their code. ``reasons`` has more precise explanations for such
     codes.
+
+    ``who_can``: for a rule that withholds an action from one person, who can take it instead. See ``withheld_by``.
     """
 
     code: ClassVar[str] = "refusal"
     title: ClassVar[Text] = Text("未予受理", "Refused")
     zh: ClassVar[str] = "请求未予受理。"
     reasons: ClassVar[Mapping[str, Text]] = {}
+    who_can: ClassVar[Text | None] = None
 
     def __init_subclass__(cls) -> None:
         cls.code = re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "_", cls.__name__).lower()

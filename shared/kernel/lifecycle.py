@@ -1,10 +1,10 @@
 """State machines, defined by transition tables."""
 
-from collections.abc import Set
+from collections.abc import Callable, Iterable, Mapping, Set
 from enum import StrEnum
 from typing import Generic, TypeVar
 
-from shared.kernel.errors import Conflict
+from shared.kernel.errors import Conflict, Refusal
 from shared.kernel.text import Text
 
 S = TypeVar("S", bound=StrEnum)
@@ -16,6 +16,22 @@ class NotAllowedNow(Conflict):
 
     zh = "当前状态下不能办理此事项。目前可以办理：``allowed_actions``。"
     title = Text("当前状态下不能办理此事项", "The action is not possible in the current state")
+
+
+Withheld = Mapping[str, Refusal]
+"""Actions that would be the caller's by role and state, each with the refusal of the rule that keeps it from this person."""
+
+
+def withheld_by(check: Callable[[str], object], actions: Iterable[str]) -> Withheld:
+    """Those ``actions`` that ``check`` refuses, and that somebody else can take."""
+    found = {}
+    for action in actions:
+        try:
+            check(action)
+        except Refusal as refusal:
+            if refusal.who_can:
+                found[action] = refusal
+    return found
 
 
 class Lifecycle(Generic[S, A]):

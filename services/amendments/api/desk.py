@@ -3,7 +3,7 @@
 from typing import Annotated, Any
 
 from services.amendments.api.schemas.proposals import ProposalOut
-from services.amendments.domain.capacity import open_to
+from services.amendments.domain.capacity import Standing
 from services.amendments.domain.proposal import Proposal
 from services.amendments.settings import AmendmentsSettings
 from services.amendments.store import queries
@@ -11,6 +11,7 @@ from shared.db.rows import from_row
 from shared.http.access import Access
 from shared.http.desk import Desk
 from shared.http.parameters import FromRequest
+from shared.http.withheld import WithheldOut
 from shared.kernel.actor import Role, Scope
 from shared.kernel.errors import NotFound
 
@@ -47,15 +48,12 @@ class AmendmentsDesk(Desk):
     def listed_proposal(self, row: Any) -> ProposalOut:
         """A proposal in a list."""
         proposal = from_row(Proposal, row)
-        actions = open_to(
-            self.actor,
-            proposal,
-            proposal.status_at(row.now),
-            supports_it=row.supports_it,
-            is_on_roll=row.is_on_roll,
-            took_part=row.took_part,
-        )
-        return ProposalOut.of(proposal, row, actions, self.url, self.reading.zone)
+        standing, status = from_row(Standing, row), proposal.status_at(row.now)
+        actions = standing.open_to(self.actor, proposal, status)
+        shown = ProposalOut.of(proposal, row, actions, self.url, self.reading.zone)
+        withheld = standing.withheld_from(self.actor, proposal, status)
+        shown.withheld_actions = WithheldOut.all_of(withheld)
+        return shown
 
 
 CurrentDesk = Annotated[AmendmentsDesk, FromRequest(AmendmentsDesk)]

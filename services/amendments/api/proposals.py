@@ -18,6 +18,7 @@ from services.amendments.api.schemas.proposals import (
 from services.amendments.api.schemas.texts import RedlineOut
 from services.amendments.api.schemas.votes import CastVote, OwnVotesOut, ReceiptOut
 from services.amendments.domain.changes import apply
+from services.amendments.domain.errors import OfficerVotes, ProposerPromulgates
 from services.amendments.domain.lifecycle import ProposalStatus
 from services.amendments.domain.proposal import Proposal
 from services.amendments.store import proposals as store
@@ -38,6 +39,7 @@ from shared.http.paging import CurrentPager, Page
 from shared.http.parameters import FromRequest
 from shared.http.route import CurrentActor
 from shared.http.router import access, id_path, new_router
+from shared.http.withheld import leads_to
 from shared.kernel.actor import Role, Scope
 
 PROPOSING, VOTING, READING = "Propose amendments", "Vote", "Read proposals"
@@ -60,7 +62,14 @@ def _database(request: Request, _response: Response) -> Database:
     return database
 
 
-@router.post("", PROPOSERS, status_code=201, summary="Propose an amendment", tags=[PROPOSING])
+@router.post(
+    "",
+    PROPOSERS,
+    status_code=201,
+    summary="Propose an amendment",
+    tags=[PROPOSING],
+    openapi_extra=leads_to(ProposerPromulgates(), Role.SECRETARY),
+)
 async def submit_proposal(body: SubmitProposal, desk: CurrentDesk) -> ProposalOut:
     """The secretary proposes for the organ, a representative for a member.
 
@@ -197,7 +206,13 @@ async def withdraw_proposal(
     return await desk.proposal(proposal_id)
 
 
-@router.post("/{proposal_id}/extension", OFFICER, summary="Extend a ballot", tags=[VOTING])
+@router.post(
+    "/{proposal_id}/extension",
+    OFFICER,
+    summary="Extend a ballot",
+    tags=[VOTING],
+    openapi_extra=leads_to(OfficerVotes(), Role.BALLOT_OFFICER),
+)
 async def extend_ballot(
     proposal_id: ProposalId, body: ExtendBallot, expected: RequiredIfMatch, desk: CurrentDesk
 ) -> ProposalOut:

@@ -43,6 +43,7 @@ class ProposerPromulgates(Forbidden):
         "您曾提议或附议该提案，不得公布",
         "You proposed or supported this amendment, so you cannot promulgate it",
     )
+    who_can = Text("未提议、未附议的秘书", "a secretary who neither proposed nor supported it")
 
 
 class ProposerExtends(Forbidden):
@@ -52,6 +53,10 @@ class ProposerExtends(Forbidden):
     title = Text(
         "您曾提议或附议该提案，不得延长其表决",
         "You proposed or supported this amendment, so you cannot extend its ballot",
+    )
+    who_can = Text(
+        "未提议、未附议、未投票的表决官员",
+        "a ballot officer who has not proposed, supported or voted",
     )
 
 
@@ -63,6 +68,10 @@ class VoterExtends(Forbidden):
         "您已在本次表决中投票，不得延长表决",
         "You have voted in this ballot, so you cannot extend it",
     )
+    who_can = Text(
+        "未提议、未附议、未投票的表决官员",
+        "a ballot officer who has not proposed, supported or voted",
+    )
 
 
 class OfficerVotes(Forbidden):
@@ -70,6 +79,9 @@ class OfficerVotes(Forbidden):
 
     zh = "延长过表决的人员不得在该表决中代表任何单位投票，可由该单位的另一代表投票。"
     title = Text("您曾延长本次表决，不得投票", "You extended this ballot, so you cannot vote in it")
+    who_can = Text(
+        "贵单位有投票授权的其他代表", "another representative of your unit with a mandate to vote"
+    )
 
 
 class ExtensionNotLater(Invalid):
@@ -108,6 +120,7 @@ class NotOnTheRoll(Forbidden):
 
     zh = "表决开始时贵单位不是成员，或者其后已经退出。"
     title = Text("不在本次表决的名册上", "Your unit is not on the roll of this ballot")
+    who_can = Text("表决开始时的成员单位", "the units that were members when the ballot opened")
 
 
 class RosterNotReady(Conflict):

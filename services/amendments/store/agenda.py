@@ -1,5 +1,6 @@
 """What falls due in the proposals that a caller can see."""
 
+from services.amendments.domain.capacity import Standing
 from services.amendments.domain.proposal import Proposal
 from services.amendments.domain.provision import binding_text
 from services.amendments.store.convention import get_rulebook
@@ -22,6 +23,7 @@ async def coming(reading: Reading, actor: Actor, _span: Span) -> list[Due]:
         if version not in rulebooks:
             rulebooks[version] = await get_rulebook(reading, version)
         rulebook = rulebooks[version]
+        withheld = from_row(Standing, row).withheld_from(actor, proposal, proposal.status)
         found += [
             Due(
                 path=f"proposals/{proposal.id}",
@@ -33,6 +35,7 @@ async def coming(reading: Reading, actor: Actor, _span: Span) -> list[Due]:
                 is_mine=ahead.binds(actor, is_open_to_it=row.open_to_me),
                 then=ahead.stage.then,
                 reminders=ahead.reminders,
+                withheld=withheld if ahead.has_begun else {},
             )
             for ahead in proposal.unattended(rulebook, reading.zone)
         ]

@@ -91,15 +91,15 @@ TOOK_PART = or_(
 )
 """SQL: whether a person proposed or supported a proposal, for any unit or for the organ."""
 
-_INVOLVEMENT = select(
-    TOOK_PART.label("proposed"),
-    exists()
-    .where(
-        votes.c.proposal_id == proposals.c.id,
-        votes.c.acted_by == bindparam("subject", type_=votes.c.acted_by.type),
-    )
-    .label("voted"),
-).where(proposals.c.id == bindparam("id"))
+VOTED = exists().where(
+    votes.c.proposal_id == proposals.c.id,
+    votes.c.acted_by == bindparam("subject", type_=votes.c.acted_by.type),
+)
+"""SQL: whether a person voted in the ballot, for any unit."""
+
+_INVOLVEMENT = select(TOOK_PART.label("proposed"), VOTED.label("voted")).where(
+    proposals.c.id == bindparam("id")
+)
 
 
 _REQUEST_ROLL = text(

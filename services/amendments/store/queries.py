@@ -5,6 +5,7 @@ from typing import Any
 
 from sqlalchemy import (
     ARRAY,
+    Boolean,
     ColumnElement,
     Select,
     String,
@@ -19,13 +20,13 @@ from sqlalchemy import (
 )
 
 from services.amendments.domain.lifecycle import ProposalStatus
-from services.amendments.store.proposals import IS_RUNNING, MEMBERS, SUPPORTERS, TOOK_PART
+from services.amendments.store.proposals import IS_RUNNING, MEMBERS, SUPPORTERS, TOOK_PART, VOTED
 from services.amendments.store.tables import electors, proposals, supports, votes
 from shared.db.roster import roster_particulars, roster_periods
 from shared.db.statements import NOW, TODAY
 from shared.db.work import Reading
 from shared.http.metrics import DEADLINES_MISSED, Gauges
-from shared.kernel.actor import Actor
+from shared.kernel.actor import Actor, Role
 
 _MEMBER_ID: Any = bindparam("member_id", type_=electors.c.member_id.type)
 
@@ -75,6 +76,7 @@ _SHOWN = select(
     _OWN_VOTE.label("own_vote"),
     *roster_particulars.c["legal_name_zh", "legal_name_en"],
     TOOK_PART.label("took_part"),
+    and_(bindparam("extends", type_=Boolean), _is(ProposalStatus.OPEN), VOTED).label("voted"),
     _OPEN_TO_ME.label("open_to_me"),
     NOW.label("now"),
     TODAY.label("today"),
@@ -144,8 +146,9 @@ SUPPORTERS_SHOWN = (
 
 
 def caller(actor: Actor) -> dict[str, Any]:
-    """The query parameters that identify the caller."""
-    return {"member_id": actor.member_id, "subject": actor.subject}
+    """The query parameters that identify the caller. Votes are searched for a person only if it can extend a ballot."""
+    extends = actor.has(Role.BALLOT_OFFICER)
+    return {"member_id": actor.member_id, "subject": actor.subject, "extends": extends}
 
 
 async def read_proposal(reading: Reading, actor: Actor, proposal_id: str, *, decided: bool) -> Any:

@@ -5,6 +5,7 @@ from services.cases.api.desk import CurrentDesk
 from services.cases.api.reading import add_reading_routes
 from services.cases.api.schemas.bodies import FileReport, JoinToCase, OpenFromReport, Statement
 from services.cases.api.schemas.views import MatterOut
+from services.cases.api.violation_cases import ACCUSES
 from services.cases.domain import acts
 from services.cases.domain.lifecycle import REPORT, Action
 from services.cases.usecases import reports
@@ -31,7 +32,7 @@ async def file_report(body: FileReport, desk: CurrentDesk) -> MatterOut:
     return await desk.matter(matter, created=True)
 
 
-@router.post("/{id}/opening", summary="Open a case from a report")
+@router.post("/{id}/opening", summary="Open a case from a report", openapi_extra=ACCUSES)
 async def open_case_from_report(
     id: ReportId, body: OpenFromReport, expected: RequiredIfMatch, desk: CurrentDesk
 ) -> MatterOut:

@@ -23,19 +23,26 @@ from services.cases.api.schemas.violation_cases import (
     Serve,
 )
 from services.cases.domain import acts
+from services.cases.domain.errors import TookPart
 from services.cases.domain.lifecycle import VIOLATION_CASE, Action
 from services.cases.usecases import case_endings
 from services.cases.usecases import violation_cases as cases
 from services.cases.usecases.extensions import ask_for_more_time, extend
 from shared.http.etags import RequiredIfMatch
 from shared.http.router import new_router
+from shared.http.withheld import leads_to
+from shared.kernel.actor import Role
 
 router = new_router(
     "Handle a violation case", "/violation-cases", UNITS_AND_ORGAN, large_bodies=True
 )
 
+ACCUSES = leads_to(TookPart(), Role.CASE_OFFICER)
 
-@router.post("", status_code=201, summary="Open a case on the organ's own motion")
+
+@router.post(
+    "", status_code=201, summary="Open a case on the organ's own motion", openapi_extra=ACCUSES
+)
 async def open_violation_case(body: OpenCase, desk: CurrentDesk) -> MatterOut:
     """For example, after a tip, an inspection or a withdrawn report. `source_id` names the source."""
     return await desk.matter(
@@ -63,7 +70,7 @@ async def assign_case_officer(id: CaseId, body: AssignOfficer, desk: CurrentDesk
     )
 
 
-@router.post("/{id}/service", summary="Serve the allegations")
+@router.post("/{id}/service", summary="Serve the allegations", openapi_extra=ACCUSES)
 async def serve_allegations(id: CaseId, body: Serve, desk: CurrentDesk) -> MatterOut:
     """The respondent can then read the allegations and documents. Its `violation.response_term` starts."""
     sent = body.allegations
@@ -144,7 +151,7 @@ async def join_cases(
     )
 
 
-@router.post("/{id}/publication", summary="Publish the result")
+@router.post("/{id}/publication", summary="Publish the result", openapi_extra=ACCUSES)
 async def publish_result(
     id: CaseId, body: PublishResult, expected: RequiredIfMatch, desk: CurrentDesk
 ) -> MatterOut:
@@ -157,7 +164,7 @@ async def publish_result(
     )
 
 
-@router.post("/{id}/addendum", summary="Correct a published result")
+@router.post("/{id}/addendum", summary="Correct a published result", openapi_extra=ACCUSES)
 async def correct_result(id: CaseId, body: AddAddendum, desk: CurrentDesk) -> MatterOut:
     """This adds a new edition of the result under the same number."""
     return await desk.matter(await cases.add_addendum(desk.work, id, desk.actor, body.corrected()))

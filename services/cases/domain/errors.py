@@ -19,6 +19,7 @@ class HasAnotherCapacity(Forbidden):
 
     zh = "一人或一单位在同一事项中只有一种身份，不能改变。"
     title = Text("已以其他身份参与本事项", "Already takes part in another capacity")
+    who_can = Text("未参与本事项的另一名官员", "another officer, who has had no part in the matter")
 
 
 class TookPart(Forbidden):
@@ -29,6 +30,9 @@ class TookPart(Forbidden):
 
     zh = "立案、拟定指控或公布结果的人员不能决定、复议或终止本案，须由另一名人员办理。"
     title = Text("曾参与办理本案", "You took part in this case")
+    who_can = Text(
+        "未参与本案的另一名案件官员", "another case officer, who has had no part in the case"
+    )
 
 
 class CrossReport(Forbidden):

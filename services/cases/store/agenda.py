@@ -25,6 +25,7 @@ from services.cases.domain.lifecycle import (
     DEADLINES,
     INSPECTION,
     ORGAN_DEADLINES,
+    Action,
     Capacity,
     procedure_of,
 )
@@ -37,7 +38,9 @@ from services.cases.store.queries import (
     IS_TAKEN,
     IS_TAKEN_BY_CALLER,
     TAKES_PART,
+    involvement_for,
     title_for,
+    withheld_in,
 )
 from services.cases.store.tables import IS_RUNNING, deadlines, matters, participants, recusals
 from services.cases.store.visibility import CallerTraits, caller, visible_to
@@ -107,9 +110,10 @@ def _running(sight: CallerTraits, *, is_taken: bool = False, mine: bool = False)
     return (
         select(
             *deadlines.c["rule", "article", "due_on", "ends_at", "remind_at"],
-            *matters.c["id", "rulebook_version"],
+            *matters.c["id", "status", "rulebook_version"],
             is_mine.label("is_mine"),
             title_for(sight, of_any_kind=True),
+            *involvement_for(sight),
         )
         .join(matters, matters.c.id == deadlines.c.matter_id)
         .where(tuple_(deadlines.c.matter_id, deadlines.c.rule).in_(found))
@@ -138,18 +142,19 @@ async def coming(reading: Reading, actor: Actor, span: Span) -> list[Due]:
     sight = CallerTraits.of(actor)
     if actor.member_id is not None or actor.roles:
         rows = await reading.rows(_running(sight, mine=span.mine), **asked)
-        return [_due(row, reading) for row in rows]
+        return [_due(row, actor, reading) for row in rows]
     found = list[Due]()
     for side in (CallerTraits(0), CallerTraits.ORGAN):
         sight = CallerTraits.CAN_BE_RECUSED | side
         rows = await reading.rows(_running(sight, is_taken=True, mine=span.mine), **asked)
-        found += [_due(row, reading) for row in rows]
+        found += [_due(row, actor, reading) for row in rows]
     return found
 
 
-def _due(row: Any, reading: Reading) -> Due:
+def _due(row: Any, actor: Actor, reading: Reading) -> Due:
     deadline = Deadline(row.rule, row.article, row.due_on, row.ends_at, row.remind_at)
     rule = DEADLINES[row.rule]
+    withheld = withheld_in(row, actor) if row.rule in ORGAN_DEADLINES else {}
     return Due(
         path=f"{procedure_of(row.id).path}/{row.id}",
         title_zh=row.title,
@@ -159,4 +164,5 @@ def _due(row: Any, reading: Reading) -> Due:
         is_mine=row.is_mine,
         then=rule.then,
         reminders=tuple(reminders_of(deadline, reading.zone)),
+        withheld={a: why for a, why in withheld.items() if a != Action.DISCONTINUANCE},
     )

@@ -22,7 +22,7 @@ from services.membership.api.schemas.claim_codes import (
 )
 from services.membership.api.schemas.representatives import RepresentativeOut
 from services.membership.domain.bulletin import ONE_DAY
-from services.membership.domain.claim_code import release_open_to
+from services.membership.domain.claim_code import actions_on_codes
 from services.membership.store import claim_codes as store
 from services.membership.usecases import claim_codes as usecases
 from shared.http.access import SIGNED_IN
@@ -30,6 +30,7 @@ from shared.http.paging import CurrentPager, Page
 from shared.http.router import id_path, new_router
 from shared.http.spreadsheet import CSV, as_csv
 from shared.http.views import SubjectOut
+from shared.http.withheld import WithheldOut
 from shared.kernel.terms import civil_day
 
 router = new_router("representatives", allowed=REGISTRAR)
@@ -177,13 +178,15 @@ def _named(row: Row[Any]) -> NamedRepresentativeOut:
 
 def _batch(row: Row[Any], desk: MembershipDesk) -> ClaimCodesOut:
     is_empty = not row.codes and not row.addresses
+    allowed, withheld = actions_on_codes(
+        desk.own_subject, row.issued_by, row.released_by, is_empty=is_empty
+    )
     return ClaimCodesOut.from_row(
         row,
         object="claim_codes",
         url=f"{desk.url}/v1/claim-codes/{row.id}",
-        allowed_actions=release_open_to(
-            desk.own_subject, row.issued_by, row.released_by, is_empty=is_empty
-        ),
+        allowed_actions=allowed,
+        withheld_actions=WithheldOut.all_of(withheld),
         member_id=row.member_id if row.codes == 1 else None,
         issued_by=SubjectOut.of(row.issued_by),
         released_by=SubjectOut.of(row.released_by) if row.released_by else None,

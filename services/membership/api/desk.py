@@ -27,20 +27,29 @@ from services.membership.api.schemas.members import (
 )
 from services.membership.api.schemas.representatives import RepresentativeOut, RevocationOut
 from services.membership.domain.application import Application
-from services.membership.domain.capacity import open_to
-from services.membership.domain.lifecycle import ApplicationStatus, MembershipStatus
+from services.membership.domain.capacity import (
+    open_on_application,
+    open_to,
+    withheld_on_application,
+    withheld_on_mandate,
+    withheld_on_member,
+)
+from services.membership.domain.lifecycle import ApplicationStatus, MemberAction, MembershipStatus
 from services.membership.domain.mandate import Mandate
 from services.membership.domain.member import Member
 from services.membership.domain.particulars import ParticularsRow, in_effect
 from services.membership.domain.period import AnnouncedEnding, Period
-from services.membership.domain.revoking import may_revoke
+from services.membership.domain.revoking import withheld_revocation
 from services.membership.settings import MembershipSettings
 from services.membership.store import queries
 from shared.db.rows import from_row
+from shared.db.rulebooks import rulebook_in_force
 from shared.http.desk import Desk
 from shared.http.parameters import FromRequest
 from shared.http.views import BasisOut, SubjectOut
+from shared.http.withheld import WithheldOut
 from shared.kernel.actor import Role
+from shared.kernel.lifecycle import Withheld
 from shared.kernel.terms import civil_day
 
 
@@ -52,19 +61,31 @@ class MembershipDesk(Desk):
     def __init__(self, request: Request, response: Response) -> None:
         super().__init__(request, response)
         self._person = None if self.actor.roles else self.actor.subject
+        self._has_four_eyes = True
+
+    async def read_rules(self) -> None:
+        """Look up whether a registrar needs a second one. The rule can have changed while an entry waits."""
+        if self.actor.has(Role.REGISTRAR):
+            self._has_four_eyes = (await rulebook_in_force(self.reading)).has_four_eyes
 
     async def member(self, member_id: str) -> MemberOut:
         """A unit today. Only its own representatives and the registrar see the details. Raises NotFound."""
         allowed, details, sees_all = [], None, False
+        withheld: Withheld = {}
         whole = self.actor.has(Role.REGISTRAR) or self._person is not None
         row = await queries.read_member(self.reading, member_id, whole=whole)
         if whole:
             member = from_row(Member, row)
             registrar = self.actor.subject if self.actor.has(Role.REGISTRAR) else None
             allowed = open_to(member, self._person, row.now, registrar=registrar)
+            if registrar and MemberAction.CORRECTION_CONFIRMATION in allowed:
+                await self.read_rules()
+                withheld = withheld_on_member(member, registrar, has_four_eyes=self._has_four_eyes)
             sees_all = self._sees_details(member, row.now)
             details = self._details(member) if sees_all else None
+        allowed = [action for action in allowed if action not in withheld]
         shown = self._member(row, allowed, details, sees_contact=sees_all)
+        shown.withheld_actions = WithheldOut.all_of(withheld)
         return self.versioned(shown, row.version)
 
     def listed_member(self, row: Row[Any]) -> MemberOut:
@@ -86,6 +107,7 @@ class MembershipDesk(Desk):
             url=f"{self.url}/v1/members/{row.id}",
             status=MembershipStatus.CEASED if has_ceased else MembershipStatus.MEMBER,
             allowed_actions=allowed,
+            withheld_actions=(),
             member_since=row.opened_on,
             ceased_on=row.ended_on if has_ceased else None,
             contact=ContactOut.from_row(row) if sees_contact else None,
@@ -173,11 +195,14 @@ class MembershipDesk(Desk):
         is_registrar = self.actor.has(Role.REGISTRAR)
         is_open = application.status is ApplicationStatus.SUBMITTED
         today = civil_day(now, self.reading.zone)
+        asking = application, self.own_subject, now
+        withheld = withheld_on_application(*asking, is_registrar=is_registrar)
         return ApplicationOut.from_row(
             application,
             object="application",
             url=f"{self.url}/v1/applications/{application.id}",
-            allowed_actions=application.open_to(self.own_subject, now, is_registrar=is_registrar),
+            allowed_actions=open_on_application(*asking, is_registrar=is_registrar),
+            withheld_actions=WithheldOut.all_of(withheld),
             particulars=ParticularsOut.of(application.particulars),
             legal_representative_subject=SubjectOut.of(application.legal_representative_subject),
             entrusted=[
@@ -243,6 +268,9 @@ class MembershipDesk(Desk):
         elif mandate.is_valid_at(now):
             status = "valid"
         revocation = mandate.revocation if self.actor.has(Role.REGISTRAR) else None
+        allowed, withheld = (
+            ([], {}) if status == "ended" else self._actions_on(member, mandate, now)
+        )
         return RepresentativeOut.from_row(
             mandate,
             object="representative",
@@ -250,7 +278,8 @@ class MembershipDesk(Desk):
             member_version=member.version,
             url=f"{self.url}/v1/members/{member.id}/representatives/{mandate.id}",
             status=status,
-            allowed_actions=self._open_to(member, mandate, now, is_over=status == "ended"),
+            allowed_actions=allowed,
+            withheld_actions=WithheldOut.all_of(withheld),
             revocation=revocation
             and RevocationOut(
                 evidence=revocation.evidence, entered_by=SubjectOut.of(revocation.entered_by)
@@ -259,14 +288,16 @@ class MembershipDesk(Desk):
             scopes=sorted(mandate.scopes),
         )
 
-    def _open_to(
-        self, member: Member, mandate: Mandate, now: datetime, *, is_over: bool
-    ) -> list[str]:
+    def _actions_on(
+        self, member: Member, mandate: Mandate, now: datetime
+    ) -> tuple[list[str], Withheld]:
+        by = self.own_subject
         if self.actor.has(Role.REGISTRAR):
-            may_revoke_it = may_revoke(mandate, self.own_subject, is_over=is_over)
-            return ["revocation"] if may_revoke_it else []
-        is_removable = self._person and member.may_remove(mandate, now, self._person)
-        return ["removal"] if is_removable else []
+            action = "revocation"
+            withheld = withheld_revocation(mandate, by, has_four_eyes=self._has_four_eyes)
+        else:
+            action, withheld = "removal", withheld_on_mandate(member, mandate, by, now)
+        return [] if withheld else [action], withheld
 
 
 CurrentDesk = Annotated[MembershipDesk, FromRequest(MembershipDesk)]

@@ -38,6 +38,7 @@ from shared.http.etags import IfMatch, RequiredIfMatch
 from shared.http.paging import CurrentPager, Page
 from shared.http.router import id_path, new_router
 from shared.http.views import SubjectOut
+from shared.http.withheld import WithheldOut
 from shared.kernel.actor import Role, Scope, Subject
 
 router = new_router("members", "/endings", REGISTRAR)
@@ -200,7 +201,7 @@ def _shown(row: Row[Any], desk: MembershipDesk, *, has_four_eyes: bool) -> Endin
     ending = from_row(AnnouncedEnding, row)
     status = status_of(ending, row.outcome, is_in_effect=row.is_in_effect)
     is_registrar = desk.actor.has(Role.REGISTRAR)
-    allowed = actions_on(
+    allowed, withheld = actions_on(
         ending, status, desk.own_subject, desk.actor.member_id, has_four_eyes=has_four_eyes
     )
 
@@ -214,6 +215,7 @@ def _shown(row: Row[Any], desk: MembershipDesk, *, has_four_eyes: bool) -> Endin
         url=f"{desk.url}/v1/endings/{ending.id}",
         status=status,
         allowed_actions=allowed,
+        withheld_actions=WithheldOut.all_of(withheld),
         successor_member_id=ending.successor_id,
         entered_by=officer(ending.entered_by),
         confirmed_by=officer(ending.confirmed_by),

@@ -46,6 +46,7 @@ async def list_representatives(
     """All mandates, including those that have ended, oldest first."""
     row = await queries.read_member(desk.reading, member_id, whole=True)
     member = from_row(Member, row)
+    await desk.read_rules()
     return await pager.page(
         desk.reading,
         queries.MANDATES,
@@ -61,6 +62,7 @@ async def read_representative(
     """One mandate with its current status."""
     row = await queries.read_member(desk.reading, member_id, whole=True)
     member = from_row(Member, row)
+    await desk.read_rules()
     return desk.representative(member, usecases.mandate_of(member, representative_id), row.now)
 
 

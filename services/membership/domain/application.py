@@ -9,7 +9,6 @@ from zoneinfo import ZoneInfo
 from services.membership.domain.errors import (
     AlreadyMember,
     GroundNotLawful,
-    HandledByRepresentative,
     HandlerDecidedCancellation,
     HandlerIsParty,
     MissingItemsUnnamed,
@@ -22,6 +21,7 @@ from services.membership.domain.errors import (
 from services.membership.domain.identifier import checked_identifier
 from services.membership.domain.lifecycle import APPLICATION, ApplicationAction, ApplicationStatus
 from services.membership.domain.mandate import Appointment, MandateKind, check_term
+from services.membership.domain.mandate_errors import HandledByRepresentative
 from services.membership.domain.member import Member
 from services.membership.domain.particulars import Particulars
 from shared.kernel.actor import Scope, Subject
@@ -188,17 +188,6 @@ class Application:
         entrusted = (mandate.subject for mandate in self.entrusted)
         return frozenset({self.applicant, self.legal_representative_subject, *entrusted})
 
-    def open_to(self, subject: Subject, now: datetime, *, is_registrar: bool) -> list[str]:
-        """The actions that ``subject`` can take now, in the order of the lifecycle."""
-        handles = is_registrar and subject not in self.parties | self.cancellation_deciders
-        capacities = {
-            "applicant": subject == self.applicant,
-            "signatory": self._entitles(subject, now),
-            "registrar": handles,
-        }
-        actions = APPLICATION.open_to({c for c, has in capacities.items() if has}, self.status)
-        return [a for a in actions if self.accepts_rules or a != ApplicationAction.APPROVAL]
-
     def return_to_applicant(self, by: Subject, missing: Sequence[str]) -> None:
         """Return the application to the applicant with a list of missing items.
 
@@ -294,7 +283,7 @@ class Application:
         is valid at ``now``.
         """
         status = APPLICATION.after(self.status, ApplicationAction.INSTRUMENT)
-        if not self._entitles(by, now):
+        if not self.entitles(by, now):
             raise NotEntitledToSign(waiting_for=self.waiting_for)
         self.status, self.signed_by, self.signed_at = status, by, now
         self.member_id = self.member_id or new_member_id
@@ -327,7 +316,13 @@ class Application:
         self.close(ClosingReason.NOT_AUTHORISED)
         self.reasons, self.decided_by, self.decided_at = reasons.strip(), by, now
 
-    def _entitles(self, subject: Subject, instant: datetime) -> bool:
+    def signatories(self, now: datetime) -> set[Subject]:
+        """Who can sign the instrument, now or later."""
+        entrusted = (mandate.subject for mandate in self.entrusted if not mandate.is_over_at(now))
+        return {self.legal_representative_subject, *entrusted}
+
+    def entitles(self, subject: Subject, instant: datetime) -> bool:
+        """True if ``subject`` can sign the instrument at ``instant``."""
         return subject == self.legal_representative_subject or any(
             mandate.subject == subject and mandate.is_valid_at(instant)
             for mandate in self.entrusted

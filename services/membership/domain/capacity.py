@@ -1,17 +1,27 @@
-"""Who may act for a member, and what a caller can do with it now."""
+"""Who may act for a member, and what a caller can do now with it, its mandates and its application."""
 
 from datetime import datetime
 
-from services.membership.domain.correcting import may_confirm
+from services.membership.domain.application import (
+    APPROVAL_RULES,
+    HANDLING_RULES,
+    Application,
+    check_is_applicant,
+)
+from services.membership.domain.confirming import withheld_from_author
+from services.membership.domain.errors import NotEntitledToSign
 from services.membership.domain.lifecycle import (
+    APPLICATION,
     MEMBER,
     RETRACTIONS,
+    ApplicationAction,
     MemberAction,
     MembershipStatus,
 )
-from services.membership.domain.mandate import MandateKind
+from services.membership.domain.mandate import Mandate, MandateKind
 from services.membership.domain.member import Member
 from shared.kernel.actor import Scope, Subject
+from shared.kernel.lifecycle import Withheld, withheld_by
 
 
 def may_act(member: Member, subject: Subject, scope: Scope, instant: datetime) -> bool:
@@ -33,15 +43,63 @@ def is_legal_representative(member: Member, subject: Subject, instant: datetime)
 def open_to(
     member: Member, subject: Subject | None, now: datetime, *, registrar: Subject | None
 ) -> list[str]:
-    """The actions that the caller can take now. ``subject``: None for an officer, who acts for no unit."""
+    """The actions that are the caller's now, unless they are withheld. ``subject``: None for an officer, who acts for no unit."""
     if member.period_at(now) is None:
         return []
     is_representative = subject is not None and may_act(member, subject, Scope.ALL, now)
     capacities = {"registrar"} if registrar else {"representative"} if is_representative else set()
     announced = {None, *(e.kind for e in member.pending if e.is_by_registrar or not registrar)}
     impossible = {
-        MemberAction.CORRECTION_CONFIRMATION: not may_confirm(member, registrar),
+        MemberAction.CORRECTION_CONFIRMATION: member.correction is None,
         MemberAction.CORRECTION_RETRACTION: member.correction is None,
     }
     actions = map(MemberAction, MEMBER.open_to(capacities, MembershipStatus.MEMBER))
     return [a for a in actions if RETRACTIONS.get(a) in announced and not impossible.get(a)]
+
+
+def open_on_application(
+    application: Application, by: Subject, now: datetime, *, is_registrar: bool
+) -> list[str]:
+    """The actions that ``by`` can take now, in the order of the lifecycle."""
+    capacities = {
+        "applicant": by == application.applicant,
+        "signatory": application.entitles(by, now),
+        "registrar": is_registrar,
+    }
+    actions = APPLICATION.open_to({c for c, has in capacities.items() if has}, application.status)
+    withheld = withheld_on_application(application, by, now, is_registrar=is_registrar)
+    return [action for action in actions if action not in withheld]
+
+
+def withheld_on_application(
+    application: Application, by: Subject, now: datetime, *, is_registrar: bool
+) -> Withheld:
+    """The steps that the application waits for on the side of ``by``, and that somebody else must take."""
+
+    def check(action: str) -> None:
+        if action == ApplicationAction.INSTRUMENT:
+            if not application.entitles(by, now):
+                raise NotEntitledToSign
+        elif action == ApplicationAction.RESUBMISSION:
+            check_is_applicant(application, by)
+        else:
+            for rule in APPROVAL_RULES if action == ApplicationAction.APPROVAL else HANDLING_RULES:
+                rule(application, by)
+
+    steps = APPLICATION.open_to({"registrar"} if is_registrar else set(), application.status)
+    if by in application.parties:
+        of_unit = ApplicationAction.RESUBMISSION, ApplicationAction.INSTRUMENT
+        steps += [a for a in APPLICATION.allowed(application.status) if a in of_unit]
+    return withheld_by(check, steps)
+
+
+def withheld_on_member(member: Member, registrar: Subject, *, has_four_eyes: bool) -> Withheld:
+    """The agreement with a correction, for the registrar who entered it."""
+    entered_by = member.correction.entered_by if member.correction else None
+    action = MemberAction.CORRECTION_CONFIRMATION
+    return withheld_from_author(action, entered_by, registrar, has_four_eyes=has_four_eyes)
+
+
+def withheld_on_mandate(member: Member, mandate: Mandate, by: Subject, now: datetime) -> Withheld:
+    """The removal of a mandate, for a representative who cannot end this one."""
+    return withheld_by(lambda _: member.removable(mandate.id, now, by), ["removal"])

@@ -19,6 +19,7 @@ from services.membership.domain.period import Moment
 from shared.kernel.actor import Scope, Subject
 from shared.kernel.credit_code import normalised
 from shared.kernel.errors import Refusal
+from shared.kernel.lifecycle import Withheld, withheld_by
 
 _LOOK_ALIKES = str.maketrans("OIL", "011", " -")
 
@@ -106,15 +107,16 @@ def check_release(issued_by: Subject, released_by: Subject | None, by: Subject) 
         raise SecondRegistrarNeeded
 
 
-def release_open_to(
+def actions_on_codes(
     by: Subject, issued_by: Subject, released_by: Subject | None, *, is_empty: bool
-) -> list[str]:
-    """What a registrar can do with codes that were issued together. ``is_empty``: a later list has replaced all of them."""
-    try:
-        check_release(issued_by, released_by, by)
-    except Refusal:
-        return []
-    return [] if is_empty else ["release"]
+) -> tuple[list[str], Withheld]:
+    """What a registrar can do with codes that were issued together, and what another one must do.
+
+    ``is_empty``: a later list has replaced all of them.
+    """
+    actions = [] if is_empty or released_by else ["release"]
+    withheld = withheld_by(lambda _: check_release(issued_by, released_by, by), actions)
+    return [] if withheld else actions, withheld
 
 
 def check_unused(code: ClaimCode, _by: Subject, _now: datetime) -> None:

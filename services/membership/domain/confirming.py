@@ -26,6 +26,7 @@ from services.membership.domain.period import (
     Reversal,
 )
 from shared.kernel.actor import Subject
+from shared.kernel.lifecycle import Withheld, withheld_by
 from shared.kernel.terms import Term, start_of
 
 
@@ -63,6 +64,15 @@ def check_other_registrar(entered_by: Subject | None, by: Subject, *, has_four_e
     """Raises SecondRegistrarNeeded if the registrar confirms an entry of their own."""
     if has_four_eyes and by == entered_by:
         raise SecondRegistrarNeeded
+
+
+def withheld_from_author(
+    action: str, entered_by: Subject | None, by: Subject, *, has_four_eyes: bool
+) -> Withheld:
+    """The ``action`` that agrees with an entry, if the registrar ``by`` has made this entry."""
+    return withheld_by(
+        lambda _: check_other_registrar(entered_by, by, has_four_eyes=has_four_eyes), [action]
+    )
 
 
 def was_contested(unit: Member) -> bool:
@@ -150,18 +160,19 @@ def actions_on(
     member_id: str | None,
     *,
     has_four_eyes: bool,
-) -> list[str]:
-    """What a representative of ``member_id`` can do now, or a registrar (None)."""
+) -> tuple[list[str], Withheld]:
+    """What a representative of ``member_id`` can do now, or a registrar (None), and what another one must do."""
     is_pending = status in (EndingStatus.AWAITS_CONFIRMATION, EndingStatus.ANNOUNCED)
     if member_id is not None:
         has_objected = any(objection.member_id == member_id for objection in ending.objections)
-        return ["objection"] if is_pending and not has_objected else []
+        return ["objection"] if is_pending and not has_objected else [], {}
     if status is EndingStatus.IN_EFFECT:
         if ending.reversal is None:
-            return ["reversal"]
+            return ["reversal"], {}
         entered_by: Subject | None = ending.reversal.entered_by
     elif status is EndingStatus.AWAITS_CONFIRMATION:
         entered_by = ending.entered_by
     else:
-        return []
-    return [] if has_four_eyes and by == entered_by else ["confirmation"]
+        return [], {}
+    withheld = withheld_from_author("confirmation", entered_by, by, has_four_eyes=has_four_eyes)
+    return [] if withheld else ["confirmation"], withheld

@@ -55,11 +55,6 @@ def take_back(unit: Member) -> None:
     unit.version += 1
 
 
-def may_confirm(unit: Member, by: Subject | None) -> bool:
-    """Whether the registrar ``by`` can agree with a correction."""
-    return unit.correction is not None and unit.correction.entered_by != by
-
-
 def _checked(unit: Member, correction: Correction, at: Moment) -> Correction:
     period = unit.running(at.now)
     if problems := tuple(check_name("evidence", correction.evidence)):

@@ -117,6 +117,7 @@ class NotTheApplicant(Forbidden):
 
     zh = "只有申请人可以重新提交或撤回申请，或为其提交授权。"
     title = Text("仅限申请人办理", "Only the applicant may do this")
+    who_can = Text("提交申请的人", "the person who applied")
 
 
 class HandlerIsParty(Forbidden):
@@ -124,13 +125,7 @@ class HandlerIsParty(Forbidden):
 
     zh = "登记人员不得办理自己作为申请人、法定代表人或受托签署人的申请。"
     title = Text("经办人须与申请单位无关", "The registrar is a party to this application")
-
-
-class HandledByRepresentative(Forbidden):
-    """Registrars who handled an application can neither sign its instrument nor get a mandate from it."""
-
-    zh = "办理过该申请的登记人员不得签署加入书，也不得取得该单位的授权。"
-    title = Text("经办人不得代表申请单位", "The registrar who handled it cannot represent the unit")
+    who_can = Text("另一名登记员", "another registrar")
 
 
 class HandlerDecidedCancellation(Forbidden):
@@ -140,6 +135,7 @@ class HandlerDecidedCancellation(Forbidden):
     title = Text(
         "曾参与除名决定者须回避", "Those who took part in the cancellation cannot handle the return"
     )
+    who_can = Text("另一名登记员", "another registrar")
 
 
 class MissingItemsUnnamed(Invalid):
@@ -173,6 +169,10 @@ class RulesNotAccepted(Conflict):
 
     zh = "申请人尚未承诺遵守公约，不能批准申请（第二十八条）。"
     title = Text("申请人未承诺遵守公约", "The applicant has not accepted the rules")
+    who_can = Text(
+        "登记员，但须先退回申请，由申请人承诺遵守公约",
+        "a registrar, after the application was returned and the rules were accepted",
+    )
 
 
 class NotEntitledToSign(Forbidden):
@@ -184,6 +184,10 @@ class NotEntitledToSign(Forbidden):
 
     zh = "只有法定代表人或持有效授权的人可以签署加入书（第二十六条）。"
     title = Text("签署人无有效授权", "The signatory has no valid mandate")
+    who_can = Text(
+        "申请中写明的法定代表人，或者申请人提交了委托的人",
+        "the legal representative in the application, or a person for whom the applicant files a mandate",
+    )
 
 
 class NotMember(Conflict):

@@ -36,6 +36,7 @@ class LastFullMandate(Conflict):
 
     zh = "解除后将没有代表具有全部授权。请先任命继任者。"
     title = Text("须先任命继任者", "Appoint a successor first")
+    who_can = Text("具有全部授权的继任者", "a successor with the scope “all”")
 
 
 class NotTheLegalRepresentative(Forbidden):
@@ -46,6 +47,14 @@ class NotTheLegalRepresentative(Forbidden):
 
     zh = "只有法定代表人本人可以终止或移交此授权。"
     title = Text("仅限法定代表人本人办理", "Only the legal representative may do this")
+    who_can = Text("法定代表人本人，或者两名登记员", "the legal representative, or two registrars")
+
+
+class HandledByRepresentative(Forbidden):
+    """Registrars who handled an application can neither sign its instrument nor get a mandate from it."""
+
+    zh = "办理过该申请的登记人员不得签署加入书，也不得取得该单位的授权。"
+    title = Text("经办人不得代表申请单位", "The registrar who handled it cannot represent the unit")
 
 
 class MandateUnknown(NotFound):
@@ -96,10 +105,11 @@ class ClaimedByIssuer(Forbidden):
 
 
 class SecondRegistrarNeeded(Forbidden):
-    """Another registrar must agree than the one who issued the claim code or entered the ending."""
+    """The registrar who issued a claim code or made an entry cannot also agree with it."""
 
-    zh = "须由签发认领码或登记终止事项的人以外的另一名登记人员同意。"
+    zh = "签发认领码或作出登记的登记人员不能自己复核。"
     title = Text("须由另一名登记人员同意", "Another registrar must agree")
+    who_can = Text("另一名登记员", "another registrar")
 
 
 class AlreadyReleased(Conflict):

@@ -55,7 +55,6 @@ from services.membership.domain.period import (
 )
 from services.membership.domain.rules import ANNULMENT_RULES, OPENING_RULES, Opening
 from shared.kernel.actor import Scope, Subject
-from shared.kernel.errors import Refusal
 from shared.kernel.terms import Term, start_of
 
 NOTHING_TO_TAKE_BACK = {
@@ -303,26 +302,12 @@ class Member:
         Raises NotMember, MandateUnknown, NotTheLegalRepresentative or the refusals of
         ``REMOVAL_RULES``.
         """
-        mandate = self._removable(mandate_id, now, by)
+        mandate = self.removable(mandate_id, now, by)
         self.version += 1
         return (_end_mandate(mandate, now),)
 
-    def may_remove(self, mandate: Mandate, now: datetime, by: Subject | None = None) -> bool:
-        """True if ``remove`` would accept this mandate now."""
-        try:
-            self._removable(mandate.id, now, by)
-        except Refusal:
-            return False
-        return True
-
-    def _ending_in_effect(self, now: datetime) -> AnnouncedEnding | None:
-        """The ending that has taken effect, recorded or not. None if the unit is a member or never was one."""
-        if self.current is None:
-            return self.periods[-1].ended if self.periods else None
-        due = [e for e in self.pending if e.effective_at <= now and not e.is_unconfirmed]
-        return min(due, key=lambda e: (e.effective_at, e.announced_at), default=None)
-
-    def _removable(self, mandate_id: str, now: datetime, by: Subject | None) -> Mandate:
+    def removable(self, mandate_id: str, now: datetime, by: Subject | None) -> Mandate:
+        """The mandate that ``remove`` would end. Raises its refusals."""
         period = self.running(now)
         held = [mandate for mandate in self.mandates if mandate.period_id == period.id]
         for mandate in held:
@@ -332,6 +317,13 @@ class Member:
                     rule(mandate, held, now)
                 return mandate
         raise MandateUnknown
+
+    def _ending_in_effect(self, now: datetime) -> AnnouncedEnding | None:
+        """The ending that has taken effect, recorded or not. None if the unit is a member or never was one."""
+        if self.current is None:
+            return self.periods[-1].ended if self.periods else None
+        due = [e for e in self.pending if e.effective_at <= now and not e.is_unconfirmed]
+        return min(due, key=lambda e: (e.effective_at, e.announced_at), default=None)
 
     def _known_cases(self) -> set[str | None]:
         ended = (period.ended for period in self.periods)

@@ -1,6 +1,6 @@
 """Registrars end the mandate of a person who has left the unit, if nobody else there can."""
 
-from services.membership.domain.confirming import check_other_registrar
+from services.membership.domain.confirming import check_other_registrar, withheld_from_author
 from services.membership.domain.errors import ParticularsNotValid
 from services.membership.domain.facts import Fact, MandateRemoved
 from services.membership.domain.mandate import Mandate, Revocation, check_not_ended
@@ -9,6 +9,7 @@ from services.membership.domain.member import Member
 from services.membership.domain.particulars import check_name
 from services.membership.domain.period import Moment
 from shared.kernel.actor import Subject
+from shared.kernel.lifecycle import Withheld
 
 
 def revoke(
@@ -36,9 +37,10 @@ def revoke(
     return (MandateRemoved(mandate.id, mandate.period_id, at.now),)
 
 
-def may_revoke(mandate: Mandate, by: Subject, *, is_over: bool) -> bool:
-    """Whether the registrar ``by`` can ask for the end of a mandate, or agree with another one."""
-    return not is_over and (mandate.revocation is None or mandate.revocation.entered_by != by)
+def withheld_revocation(mandate: Mandate, by: Subject, *, has_four_eyes: bool) -> Withheld:
+    """The end of a mandate, for the registrar who has asked for it."""
+    asked_by = mandate.revocation.entered_by if mandate.revocation else None
+    return withheld_from_author("revocation", asked_by, by, has_four_eyes=has_four_eyes)
 
 
 def _held(unit: Member, mandate_id: str, at: Moment) -> Mandate:

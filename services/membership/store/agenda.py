@@ -7,44 +7,46 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import Boolean, Text, bindparam, or_, select, true
 
-from services.membership.domain.application import REVIEW_TERM, SIGNATURE_TERM
+from services.membership.domain.application import REVIEW_TERM, SIGNATURE_TERM, Application
 from services.membership.domain.bulletin import ONE_DAY
+from services.membership.domain.capacity import withheld_on_application
 from services.membership.domain.ceasing import OBJECTION_TERM
 from services.membership.domain.lifecycle import ApplicationAction, ApplicationStatus
 from services.membership.domain.period import AnnouncedEnding
 from services.membership.store.bulletins import days_covered
+from services.membership.store.queries import IS_PARTY, party
 from services.membership.store.tables import applications, endings, particulars, periods
 from shared.db.rows import from_row
 from shared.db.rulebooks import rulebook_in_force
+from shared.db.statements import NOW
 from shared.db.work import Reading
-from shared.kernel.actor import Actor, Role
+from shared.kernel.actor import Actor, Role, subject_of
 from shared.kernel.agenda import Due, Span
 from shared.kernel.rulebook import Rulebook
 from shared.kernel.terms import end_of, start_of
 
 
 class Term(NamedTuple):
-    """Whom the term of an application binds, and what the service does at its end. None: the organ is late."""
+    """Whom the term of an application binds, to do what, and what the service does at its end. None: the organ is late."""
 
-    binds: str
+    binds: tuple[str, ...]
+    action: ApplicationAction
     then: ApplicationAction | None
 
 
 TERMS: Mapping[ApplicationStatus, Term] = {
-    ApplicationStatus.SUBMITTED: Term("registrar", None),
-    ApplicationStatus.APPROVED: Term("applicant", ApplicationAction.CLOSING),
+    ApplicationStatus.SUBMITTED: Term(("registrar",), ApplicationAction.APPROVAL, None),
+    ApplicationStatus.APPROVED: Term(
+        ("applicant", "signatory"), ApplicationAction.INSTRUMENT, ApplicationAction.CLOSING
+    ),
 }
 WITHDRAWAL_TERM = "withdrawal.notice_term"
 BULLETIN_PERIOD = "bulletin.period"
 
 _IS_REGISTRAR = bindparam("is_registrar", type_=Boolean)
 _MEMBER: Any = bindparam("member_id", type_=Text)
-_APPLICATIONS = select(applications).where(
-    applications.c.status.in_(TERMS),
-    or_(
-        _IS_REGISTRAR,
-        applications.c.applicant == bindparam("subject", type_=applications.c.applicant.type),
-    ),
+_APPLICATIONS = select(applications, NOW.label("now")).where(
+    applications.c.status.in_(TERMS), or_(_IS_REGISTRAR, IS_PARTY)
 )
 _names = (
     select(*particulars.c["legal_name_zh", "legal_name_en"])
@@ -71,10 +73,10 @@ _PARTICULARS = select(particulars).where(
 
 
 async def coming(reading: Reading, actor: Actor, span: Span) -> list[Due]:
-    """What happens by itself. A unit sees its own part, and applicants their applications."""
+    """What happens by itself. A unit sees its own part, and the parties to an application theirs."""
     rulebook = await rulebook_in_force(reading)
     who = {"is_registrar": actor.has(Role.REGISTRAR), "member_id": actor.member_id}
-    asked = await reading.rows(_APPLICATIONS, **who, subject=actor.subject)
+    asked = await reading.rows(_APPLICATIONS, **who, **party(actor))
     ends = await reading.rows(_ENDINGS, **who, until=span.until)
     found = [*_applications(asked, actor, reading), *_endings(ends, actor, rulebook)]
     if span.mine:  # the rest binds nobody
@@ -90,16 +92,20 @@ def _applications(rows: Any, actor: Actor, reading: Reading) -> Iterator[Due]:
         term = TERMS[row.status]
         is_review = row.status is ApplicationStatus.SUBMITTED
         last_day = row.review_due_on if is_review else row.signature_due_on
-        by_registrar = term.binds == "registrar"
+        application, by = from_row(Application, row), subject_of(actor)
+        is_registrar = actor.has(Role.REGISTRAR)
+        withheld = withheld_on_application(application, by, row.now, is_registrar=is_registrar)
+        is_bound = by == application.applicant or application.entitles(by, row.now)
         yield Due(
             path=f"applications/{row.id}",
             title_zh=row.particulars.legal_name_zh,
             title_en=row.particulars.legal_name_en,
             basis=replace(row.review_basis, rule=REVIEW_TERM if is_review else SIGNATURE_TERM),
             ends_at=end_of(last_day, reading.zone),
-            binds=(term.binds,),
-            is_mine=actor.has(Role.REGISTRAR) if by_registrar else row.applicant == actor.subject,
+            binds=term.binds,
+            is_mine=is_registrar if is_review else is_bound,
             then=term.then,
+            withheld={a: refusal for a, refusal in withheld.items() if a == term.action},
         )
 
 

@@ -99,7 +99,7 @@ _OTHERS = func.array(
     .scalar_subquery()
 )
 
-_IS_PARTY = or_(
+IS_PARTY = or_(
     applications.c.applicant == bindparam("subject"),
     applications.c.legal_representative_subject == bindparam("subject"),
     cast(applications.c.entrusted, JSONB).contains(bindparam("entrusted")),
@@ -126,7 +126,7 @@ def applications_of(
     if status:
         statement = statement.where(applications.c.status == bindparam("status"))
     if party:
-        statement = statement.where(_IS_PARTY)
+        statement = statement.where(IS_PARTY)
     return statement
 
 
@@ -140,7 +140,7 @@ _IS_KNOWN = select(
     or_(
         exists().where(mandates.c.subject == bindparam("subject")),
         exists().where(claim_codes.c.subject == bindparam("subject")),
-        exists().where(_IS_PARTY),
+        exists().where(IS_PARTY),
         exists().where(
             particulars.c.valid_until.is_(None),
             func.lower(particulars.c.contact_email) == bindparam("address"),

@@ -1,4 +1,4 @@
-"""Who hears what of an application: the address in it by e-mail, and the registrars by a notice."""
+"""Who hears what of an application: the address in it and its signatories by e-mail, and the registrars by a notice."""
 
 from datetime import datetime
 from typing import Any, Literal
@@ -8,18 +8,25 @@ from services.membership.domain.lifecycle import ApplicationStatus
 from services.membership.store import applications
 from shared.contracts.membership import ApplicationAdvanced, ApplicationWaits
 from shared.db.work import Work
+from shared.kernel.actor import Issuer
+from shared.kernel.mail import is_mail_address
 from shared.kernel.terms import start_of
 
 Advance = Literal["returned", "approved", "refused", "unsigned", "superseded", "lapsed", "closed"]
 Wait = Literal["submitted", "resubmitted", "overdue"]
 
 
-async def tell_applicant(work: Work, application: Application, stage: Advance) -> None:
-    """Write to the address in the application."""
-    email, due_on = application.particulars.contact_email, application.signature_due_on
-    await work.announce(
-        ApplicationAdvanced(**_about(application), email=email, stage=stage, due_on=due_on)
-    )
+async def tell_applicant(
+    work: Work, application: Application, stage: Advance, issuer: Issuer | None = None
+) -> None:
+    """Write to the address in the application, and to those who can sign it if ``issuer`` knows them by their addresses."""
+    contact, due_on = application.particulars.contact_email, application.signature_due_on
+    signatories = application.signatories(work.now) if issuer and issuer.names_addresses else ()
+    others = {s.sub for s in signatories if issuer and s.issuer == issuer.known_as}
+    for email in (contact, *filter(is_mail_address, sorted(others - {contact.lower()}))):
+        await work.announce(
+            ApplicationAdvanced(**_about(application), email=email, stage=stage, due_on=due_on)
+        )
 
 
 async def tell_registrars(work: Work, application: Application, stage: Wait) -> None:
@@ -37,7 +44,7 @@ def _about(application: Application) -> dict[str, Any]:
     }
 
 
-async def remind_of_applications(work: Work) -> int:
+async def remind_of_applications(work: Work, issuer: Issuer | None = None) -> int:
     """Remind applicants to sign before the term ends, and registrars of what they should have decided."""
     ids = await applications.ids_to_remind(work)
     for application_id in ids:
@@ -47,7 +54,7 @@ async def remind_of_applications(work: Work) -> int:
         application.reminded_at = work.now
         await applications.save_application(work, application)
         if application.status is ApplicationStatus.APPROVED:
-            await tell_applicant(work, application, "unsigned")
+            await tell_applicant(work, application, "unsigned", issuer)
         else:
             await tell_registrars(work, application, "overdue")
     return len(ids)

@@ -23,7 +23,7 @@ from services.membership.usecases.register import close_applications, lock_regis
 from shared.db.files import Upload
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.work import Work
-from shared.kernel.actor import Actor, Role, Subject, subject_of
+from shared.kernel.actor import Actor, Issuer, Role, Subject, subject_of
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 from shared.kernel.terms import end_of
@@ -132,7 +132,11 @@ async def add_document(
 
 
 async def approve_application(
-    work: Work, application_id: str, registrar: Actor, expected: Expected
+    work: Work,
+    application_id: str,
+    registrar: Actor,
+    expected: Expected,
+    issuer: Issuer | None = None,
 ) -> Application:
     """Approve an application, and close the others of the same legal entity.
 
@@ -142,7 +146,7 @@ async def approve_application(
     last_day = (await rulebook_in_force(work)).last_day(SIGNATURE_TERM, work.today)
     application.approve(subject_of(registrar), work.now, last_day)
     await applications.save_application(work, application)
-    await tell_applicant(work, application, "approved")
+    await tell_applicant(work, application, "approved", issuer)
     await close_applications(work, [application.identifier], but=[application.id])
     return application
 

@@ -33,6 +33,7 @@ from services.amendments.domain.proposal import Proposal
 from services.amendments.domain.vote import Choice
 from shared.http.strict import Body, Day, Prose, Whole
 from shared.http.views import LONG_AGO, MEMBER_ID, URL, BasisOut, View, sent, shown
+from shared.http.withheld import WithheldActions
 from shared.kernel.terms import civil_day
 
 INSTANT = timedelta(microseconds=1)
@@ -234,6 +235,7 @@ class ProposalOut(View):
     url: str
     status: ProposalStatus
     allowed_actions: list[str]
+    withheld_actions: WithheldActions = ()
     proposed_by: Literal["organ", "members"]
     member_id: Annotated[
         str | None,

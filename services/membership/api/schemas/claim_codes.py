@@ -7,6 +7,7 @@ from pydantic import Field
 
 from shared.http.strict import Body, Flag, Line, Prose
 from shared.http.views import LONG_AGO, MEMBER_ID, SUBJECT, URL, SubjectOut, View, sent, shown
+from shared.http.withheld import WithheldActions
 
 BATCH_ID = "clm_019a0c5f3b7e7c4d8a21f0e5d6c7b8ac"
 REASONS = "法定代表人去世，其他代表无权更换。"
@@ -120,6 +121,7 @@ class ClaimCodesOut(View):
     object: Literal["claim_codes"] = "claim_codes"
     url: str
     allowed_actions: list[str]
+    withheld_actions: WithheldActions = ()
     codes: Annotated[int, Field(description="The number of codes.")]
     addresses: Annotated[
         int,

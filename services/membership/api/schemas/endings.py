@@ -10,6 +10,7 @@ from services.membership.domain.confirming import EndingStatus
 from services.membership.domain.period import Ending, EndingOutcome
 from shared.http.strict import Body, Day, Line, Prose
 from shared.http.views import LONG_AGO, MEMBER_ID, SUBJECT, URL, SubjectOut, View, sent, shown
+from shared.http.withheld import WithheldActions
 from shared.kernel.actor import Subject
 from shared.kernel.ids import id_pattern
 
@@ -138,6 +139,7 @@ class EndingOut(View):
     url: str
     status: EndingStatus
     allowed_actions: list[str]
+    withheld_actions: WithheldActions = ()
     member_id: str
     legal_name_zh: str
     legal_name_en: str

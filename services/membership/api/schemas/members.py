@@ -11,6 +11,7 @@ from shared.contracts.base import SectorKey
 from shared.http.paging import Page
 from shared.http.strict import Body, Day, Email, Flag, Line
 from shared.http.views import LONG_AGO, MEMBER_ID, URL, View, sent, shown
+from shared.http.withheld import WithheldActions
 
 PERIOD_ID = "per_019a0c5f3b7e7c4d8a21f0e5d6c7b8aa"
 
@@ -160,6 +161,7 @@ class MemberOut(View):
         list[str],
         Field(description="The actions that the caller can take now. Always empty in lists."),
     ]
+    withheld_actions: WithheldActions = ()
     identifier: str
     legal_name_zh: str
     legal_name_en: str

@@ -9,6 +9,7 @@ from pydantic import Field
 from services.membership.domain.mandate import Appointment, MandateKind
 from shared.http.strict import Body, Choice, Line, Moment, SubjectBody
 from shared.http.views import LONG_AGO, MEMBER_ID, SUBJECT, URL, SubjectOut, View, sent, shown
+from shared.http.withheld import WithheldActions
 from shared.kernel.actor import Issuer, Scope, Subject
 
 REPRESENTATIVE_ID = "rep_019a0c5f3b7e7c4d8a21f0e5d6c7b8ab"
@@ -168,6 +169,7 @@ class RepresentativeOut(View):
     url: str
     status: Literal["valid", "not_yet_valid", "ended"]
     allowed_actions: Sequence[str]
+    withheld_actions: WithheldActions = ()
     kind: MandateKind
     name: str
     subject: SubjectOut

@@ -2,7 +2,7 @@
 
 import pytest
 
-from services.amendments.domain.capacity import open_to
+from services.amendments.domain.capacity import Standing
 from services.amendments.domain.lifecycle import ProposalStatus
 from shared.kernel.actor import Actor, Role, Subject
 from tests.unit.amendments.domain.ballots import a_proposal
@@ -22,6 +22,7 @@ BALLOT_OFFICER = Actor(WHO, frozenset({Role.BALLOT_OFFICER}))
         (UNIT, "open", [], []),
         (BALLOT_OFFICER, "open", [], ["extension"]),
         (BALLOT_OFFICER, "open", ["took_part"], []),
+        (BALLOT_OFFICER, "open", ["voted"], []),
         (SECRETARY, "notice", ["took_part"], ["withdrawal"]),
         (SECRETARY, "adopted", [], ["promulgation"]),
         (SECRETARY, "adopted", ["took_part"], []),
@@ -30,11 +31,10 @@ BALLOT_OFFICER = Actor(WHO, frozenset({Role.BALLOT_OFFICER}))
 def test_nobody_decides_on_a_proposal_in_which_they_took_part(
     actor: Actor, status: str, before: list[str], allowed: list[str]
 ) -> None:
-    known = {name: name in before for name in ("supports_it", "is_on_roll", "took_part")}
+    standing = Standing(**dict.fromkeys(before, True))
     proposal = a_proposal(member_id=None)
-    assert open_to(actor, proposal, ProposalStatus(status), **known) == allowed
+    assert standing.open_to(actor, proposal, ProposalStatus(status)) == allowed
 
 
 def test_only_the_organ_withdraws_its_own_proposal() -> None:
-    known = {"supports_it": False, "is_on_roll": False, "took_part": False}
-    assert open_to(SECRETARY, a_proposal(), ProposalStatus.NOTICE, **known) == []
+    assert Standing().open_to(SECRETARY, a_proposal(), ProposalStatus.NOTICE) == []

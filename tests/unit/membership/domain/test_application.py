@@ -15,7 +15,6 @@ from services.membership.domain.application import (
 from services.membership.domain.errors import (
     AlreadyMember,
     GroundNotLawful,
-    HandledByRepresentative,
     HandlerDecidedCancellation,
     HandlerIsParty,
     IdentifierNotValid,
@@ -28,6 +27,7 @@ from services.membership.domain.errors import (
 from services.membership.domain.lifecycle import APPLICATION, LIVE, ApplicationStatus
 from services.membership.domain.mandate import Appointment, MandateKind
 from services.membership.domain.mandate_errors import (
+    HandledByRepresentative,
     MandateTermNotValid,
 )
 from shared.kernel.actor import Subject

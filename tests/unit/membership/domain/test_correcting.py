@@ -5,7 +5,8 @@ from datetime import date, timedelta
 
 import pytest
 
-from services.membership.domain.correcting import confirm, enter, may_confirm, take_back
+from services.membership.domain.capacity import withheld_on_member
+from services.membership.domain.correcting import confirm, enter, take_back
 from services.membership.domain.errors import (
     AccessionDayNotPossible,
     IdentifierNotValid,
@@ -46,7 +47,8 @@ def test_another_registrar_agrees_before_the_register_changes() -> None:
     unit = listed()
     assert not enter(unit, correction(member_since=date(2006, 3, 9)), moment(), has_four_eyes=True)
     assert unit.periods[0].opened_on == LISTED
-    assert (may_confirm(unit, REGISTRAR), may_confirm(unit, OTHER_REGISTRAR)) == (False, True)
+    assert withheld_on_member(unit, REGISTRAR, has_four_eyes=True)
+    assert not withheld_on_member(unit, OTHER_REGISTRAR, has_four_eyes=True)
     with pytest.raises(SecondRegistrarNeeded):
         confirm(unit, REGISTRAR, moment(), has_four_eyes=True)
     (fact,) = confirm(unit, OTHER_REGISTRAR, moment(NOW, 9), has_four_eyes=True)

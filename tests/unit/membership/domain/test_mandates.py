@@ -4,7 +4,7 @@ from datetime import datetime
 
 import pytest
 
-from services.membership.domain.capacity import may_act
+from services.membership.domain.capacity import may_act, withheld_on_mandate
 from services.membership.domain.errors import (
     NotMember,
 )
@@ -191,7 +191,7 @@ def test_a_future_legal_representative_cannot_be_removed_without_a_replacement()
     unit = member()
     unit.appoint("rep_2", entrusting(DEPUTY, Scope.ALL, kind=LEGAL, valid_from=NOW + DAY), NOW)
     (deputy,) = (mandate for mandate in unit.mandates if mandate.id == "rep_2")
-    assert not unit.may_remove(deputy, NOW)
+    assert isinstance(withheld_on_mandate(unit, deputy, DEPUTY, NOW)["removal"], LastFullMandate)
     with pytest.raises(LastFullMandate):
         unit.remove("rep_2", NOW)
     unit.appoint("rep_3", entrusting(CHAIR, Scope.ALL, kind=LEGAL), NOW + HOUR)

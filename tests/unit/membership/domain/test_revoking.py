@@ -10,7 +10,7 @@ from services.membership.domain.mandate_errors import (
     MandateUnknown,
     SecondRegistrarNeeded,
 )
-from services.membership.domain.revoking import may_revoke, revoke
+from services.membership.domain.revoking import revoke, withheld_revocation
 from shared.kernel.actor import Subject
 from tests.unit.membership.domain.examples import member, moment
 
@@ -22,8 +22,9 @@ def test_the_mandate_ends_when_a_second_registrar_agrees() -> None:
     unit = member()
     (mandate, *_) = unit.mandates
     assert revoke(unit, mandate.id, Revocation(LETTER, FIRST), moment(), has_four_eyes=True) == ()
-    assert may_revoke(mandate, SECOND, is_over=False)
-    assert not may_revoke(mandate, FIRST, is_over=False)
+    assert not withheld_revocation(mandate, SECOND, has_four_eyes=True)
+    assert withheld_revocation(mandate, FIRST, has_four_eyes=True)
+    assert not withheld_revocation(mandate, FIRST, has_four_eyes=False)
     with pytest.raises(SecondRegistrarNeeded):
         revoke(unit, mandate.id, Revocation(LETTER, FIRST), moment(), has_four_eyes=True)
     assert mandate.removed_at is None

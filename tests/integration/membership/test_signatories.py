@@ -1,0 +1,44 @@
+"""Those who must sign an instrument hear of it, if their accounts are e-mail addresses."""
+
+from datetime import date
+
+import pytest
+
+from services.membership.service import membership
+from shared.contracts.membership import ApplicationAdvanced
+from shared.service import Service
+from tests.integration.membership.conftest import ALONE
+from tests.integration.membership.office import DAY, Office
+
+
+@pytest.fixture
+def service(service: Service) -> Service:
+    return membership(service.settings, ALONE.model_copy(update={"subject_claim": "email"}))
+
+
+async def test_signatories_hear_once_of_the_approval_and_of_the_last_day(office: Office) -> None:
+    def entrusted(sub: str, **until: str) -> dict[str, object]:
+        return {
+            "name": "李敏",
+            "subject": {"sub": sub},
+            "valid_from": "2020-01-01T00:00:00Z",
+            **until,
+        }
+
+    application = await office.apply(
+        office.unit(),
+        legal_representative_subject={"sub": "boss@unit.example"},
+        entrusted=[
+            entrusted("liaison@unit.example"),
+            entrusted("former@unit.example", valid_until="2021-01-01T00:00:00Z"),
+        ],
+    )
+    approved = await office.handle(application, "approval")
+    days = (date.fromisoformat(approved["signature_due_on"]) - await office.today()).days
+    await office.advance((days - 5) * DAY)
+    told = [(e.data["stage"], e.data["email"]) for e in await office.announced(ApplicationAdvanced)]
+    assert told == [
+        (stage, f"{person}@unit.example")
+        for stage in ("approved", "unsigned")
+        for person in ("liaison", "boss")
+    ]
