@@ -27,6 +27,7 @@ NAMES = (
 PEOPLE = ("张敏", "王磊", "李娜", "刘洋", "陈静", "杨帆")
 DISTRICTS = ("110108", "310115", "440305", "510107")
 CODE_CHARACTERS = "0123456789ABCDEFGHJKLMNPQRTUWXY"
+SEED = 31
 COLUMNS = (
     "legal_name_zh",
     "legal_name_en",
@@ -45,8 +46,8 @@ def invented_identifier(draw: random.Random) -> str:
     return stem + str(uscc.calc_check_digit(stem))
 
 
-def invented_member_list(count: int, seed: int = 31) -> bytes:
-    """A CSV file for the member import: UTF-8, a header and ``count`` rows."""
+def invented_member_list(count: int, seed: int = SEED) -> bytes:
+    """A CSV file for the member import: UTF-8, a header and ``count`` rows. Lists of different seeds share no name."""
     draw = random.Random(seed)
     out = io.StringIO()
     writer = csv.writer(out)
@@ -55,10 +56,11 @@ def invented_member_list(count: int, seed: int = 31) -> bytes:
         sector, form_zh, form_en = draw.choice(SECTORS)
         city_zh, city_en = draw.choice(CITIES)
         first, second = draw.choice(NAMES), draw.choice(NAMES)
+        mark = f"{number:04}" if seed == SEED else f"{number:04}S{seed}"
         writer.writerow(
             (
-                f"{city_zh}{first[0]}{second[0]}{number:04}{form_zh}",
-                f"{city_en} {(first[1] + second[1]).capitalize()} {number:04} {form_en}",
+                f"{city_zh}{first[0]}{second[0]}{mark}{form_zh}",
+                f"{city_en} {(first[1] + second[1]).capitalize()} {mark} {form_en}",
                 invented_identifier(draw),
                 sector,
                 draw.choice(PEOPLE),

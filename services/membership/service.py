@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from services.membership.api import ROUTERS
-from services.membership.domain import errors, mandate_errors
+from services.membership.domain import errors, mandate_errors, namesakes
 from services.membership.reactions import REACTIONS
 from services.membership.settings import MembershipSettings
 from services.membership.store import queries, tables
@@ -59,7 +59,7 @@ def membership(
         ),
         acts_readers=[Role.REGISTRAR],
         represented=queries.represented,
-        refusals=[errors, mandate_errors],
+        refusals=[errors, mandate_errors, namesakes],
         gauges=queries.GAUGES,
         migrations=Path(__file__).parent / "migrations",
         replay_request=events.MembershipReplayRequested,

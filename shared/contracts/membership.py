@@ -243,6 +243,31 @@ class MemberRecordChanged(
     effective_on: date | None
 
 
+class DeclaredValue(Value):
+    """One of the particulars of a unit, before and after a change."""
+
+    field: Literal["legal_name_zh", "legal_name_en", "legal_representative"]
+    old: str
+    new: str
+
+
+class MemberChangeDeclared(
+    Event, type="membership.member.change_declared.v1", aggregate="member", about="member_id"
+):
+    """A member itself withdrew, took that back, or entered a new name or legal representative. The registrars get a notice.
+
+    The names are those before the change. ``namesake``: the identifier of another unit that has the new name.
+    """
+
+    member_id: MemberId
+    legal_name_zh: str
+    legal_name_en: str
+    act: Literal["particulars", "withdrawal", "withdrawal_retraction"]
+    effective_on: date
+    changes: list[DeclaredValue]
+    namesake: str | None
+
+
 class ApplicationAdvanced(
     Event,
     type="membership.application.advanced.v1",

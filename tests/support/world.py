@@ -7,6 +7,7 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, field
 from datetime import timedelta
 from enum import StrEnum
+from itertools import count
 from typing import Any
 
 import httpx
@@ -287,12 +288,16 @@ class World:
         await eventually(is_known)
 
 
+_APPLICANTS = count(1)
+
+
 def completed(legal: str = Who.LEGAL) -> dict[str, Any]:
-    """The fields of an application except the identifier."""
+    """The fields of an application except the identifier. Each call has other names, because a namesake must be confirmed."""
+    number = next(_APPLICANTS)
     return {
         "particulars": {
-            "legal_name_zh": "北京示例网络科技有限公司",
-            "legal_name_en": "Beijing Example Network Technology Co., Ltd.",
+            "legal_name_zh": f"北京示例网络科技有限公司{number}部",
+            "legal_name_en": f"Beijing Example Network Technology Co., Ltd. {number}",
             "sectors": ["application_service"],
             "legal_representative": "张磊",
             "contact_email": "liaison@unit.example",

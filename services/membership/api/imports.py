@@ -166,7 +166,7 @@ async def import_members(
     number (`contact_phone`) and the group (`group`) can be missing. Other columns are left out, and `left_out` names them.
 
     Some certificates show an identifier whose check digit is wrong. It is accepted if the optional column `identifier_confirmed`
-    repeats it.
+    repeats it. In the same way, `name_confirmed` repeats a name that another member or a row above has.
 
     A dry run shows the first rows as they were read.
 

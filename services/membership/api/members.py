@@ -134,11 +134,20 @@ async def read_original_change(
 async def change_particulars(
     member_id: MemberId, body: ChangeParticulars, expected: RequiredIfMatch, desk: CurrentDesk
 ) -> MemberOut:
-    """The new particulars are valid from a day on. The register of earlier days keeps the old ones."""
-    changes = body.model_dump(exclude_unset=True, exclude={"valid_from"})
+    """The new particulars are valid from a day on. The register of earlier days keeps the old ones.
+
+    The name of another unit needs `name_confirmed`. The registrars hear if a unit changes its names or its legal representative.
+    """
+    changes = body.model_dump(exclude_unset=True, exclude={"valid_from", "name_confirmed"})
     if "unreachable" in changes and not desk.actor.has(Role.REGISTRAR):
         raise RoleMissing
     await usecases.change_particulars(
-        desk.work, member_id, body.valid_from, changes, desk.actor, expected
+        desk.work,
+        member_id,
+        body.valid_from,
+        changes,
+        desk.actor,
+        expected,
+        is_confirmed=body.name_confirmed,
     )
     return await desk.member(member_id)

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from services.membership.domain.cells import Cell, known_sectors, text_of
-from services.membership.domain.columns import Table
+from services.membership.domain.columns import NAME_CONFIRMED, Table
 from services.membership.domain.errors import Problem
 from services.membership.domain.member_list import OPTIONAL
 from services.membership.domain.particulars import Particulars
@@ -21,7 +21,7 @@ CHANGEABLE = (
 VERSION, VERSION_MARK = "version", "v"
 """The column with the version of each member when the list was made, and how its values begin."""
 
-READ = ("id", "identifier", VERSION, *CHANGEABLE)
+READ = ("id", "identifier", VERSION, NAME_CONFIRMED, *CHANGEABLE)
 
 SEPARATOR = "; "
 TWICE = "this unit is twice in the file"
@@ -51,6 +51,12 @@ class ListedUnit:
     values: Mapping[str, Any] = field(default_factory=dict)
     problems: tuple[Problem, ...] = ()
     found: tuple[ListedChange, ...] = ()
+    name_confirmed: str = ""
+
+    @property
+    def unit(self) -> str:
+        """What names the member: its id, or else its identifier."""
+        return self.id or self.identifier
 
 
 def listed_units(table: Table, sectors: Mapping[str, str]) -> Iterator[ListedUnit]:
@@ -67,9 +73,9 @@ def listed_units(table: Table, sectors: Mapping[str, str]) -> Iterator[ListedUni
             continue
         unit = _listed(line, found, sectors)
         key = "id" if unit.id else "identifier"
-        if (unit.id or unit.identifier) in known and not unit.problems:
+        if unit.unit in known and not unit.problems:
             unit = ListedUnit(line, problems=(Problem(key, TWICE),))
-        known.add(unit.id or unit.identifier)
+        known.add(unit.unit)
         yield unit
 
 
@@ -131,4 +137,5 @@ def _listed(line: int, cells: Mapping[str, Cell], sectors: Mapping[str, str]) ->
         keys.get(VERSION, ""),
         values,
         tuple(problems),
+        name_confirmed=keys.get(NAME_CONFIRMED, ""),
     )

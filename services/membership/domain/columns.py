@@ -23,6 +23,8 @@ REPRESENTATIVE_EMAIL = "representative_email"
 """An optional column: the address with which the legal representative signs in."""
 IDENTIFIER_CONFIRMED = "identifier_confirmed"
 """An optional column: the identifier again, if its check digit is wrong and the certificate shows it nevertheless."""
+NAME_CONFIRMED = "name_confirmed"
+"""An optional column: the name again, if another unit has it, too."""
 
 NAMES = {
     "legal_name_zh": "单位名称 单位全称 公司名称 公司全称 企业名称 企业全称 机构名称 会员名称 会员单位 会员单位名称 成员名称 "
@@ -42,6 +44,7 @@ NAMES = {
     "group": "所属集团 集团 集团名称 group-name",
     REPRESENTATIVE_EMAIL: "法定代表人邮箱 法人邮箱 legal-representative-email",
     IDENTIFIER_CONFIRMED: "确认统一社会信用代码 统一社会信用代码确认 确认信用代码 确认代码 confirmed-identifier",
+    NAME_CONFIRMED: "确认名称 名称确认 确认单位名称 confirmed-name",
     "ceased_on": "退会日期 退会时间 退出日期 退出时间 left left-on",
     "id": "",
     "version": "",

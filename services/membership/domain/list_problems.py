@@ -100,6 +100,15 @@ REASONS = {
     "this unit is twice in the file": Text(
         "该单位在名单中重复。", "The unit is twice in the list."
     ),
+    "another unit has this name": Text(
+        "另一成员或已获批准的申请单位已使用此名称。请核对统一社会信用代码。如确为两家不同的单位，请在“确认名称”列中再写一遍名称。",
+        "Another member, or an approved applicant, has this name. Check the identifier. If these are two units, repeat the name in a"
+        " column “Confirmed name”.",
+    ),
+    "the unit on line %s has this name": Text(
+        "第 %s 行的单位也用此名称。如确为两家不同的单位，请在“确认名称”列中再写一遍名称。",
+        "The unit on line %s has this name, too. If these are two units, repeat the name in a column “Confirmed name”.",
+    ),
     "this unit has left: remove the row": Text(
         "该单位已退出。请删除这一行。", "The unit has left. Remove the row."
     ),

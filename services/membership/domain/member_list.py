@@ -3,11 +3,13 @@
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass
 from datetime import date
+from typing import Any
 
 from services.membership.domain.cells import Cell, day_in, known_sectors, text_of
 from services.membership.domain.columns import (
     COLUMNS,
     IDENTIFIER_CONFIRMED,
+    NAME_CONFIRMED,
     REPRESENTATIVE_EMAIL,
     Table,
 )
@@ -19,7 +21,14 @@ from shared.kernel.credit_code import normalised
 OPTIONAL = ("contact_phone", "group")
 ENGLISH_NAME = "legal_name_en"
 """Where a list has no English name, the Chinese one stands in its place."""
-READ = (*COLUMNS, *OPTIONAL, REPRESENTATIVE_EMAIL, IDENTIFIER_CONFIRMED, "ceased_on")
+READ = (
+    *COLUMNS,
+    *OPTIONAL,
+    REPRESENTATIVE_EMAIL,
+    IDENTIFIER_CONFIRMED,
+    NAME_CONFIRMED,
+    "ceased_on",
+)
 
 FIRST_YEAR = 1900
 
@@ -50,6 +59,17 @@ class CheckedRow:
     line: int
     entry: ListEntry | None
     problems: tuple[Problem, ...] = ()
+    name_confirmed: str = ""
+
+    @property
+    def unit(self) -> str:
+        """The identifier of the unit. Empty if the row has problems."""
+        return self.entry.identifier if self.entry else ""
+
+    @property
+    def values(self) -> Mapping[str, Any]:
+        """The particulars by field. Empty if the row has problems."""
+        return asdict(self.entry.particulars) if self.entry else {}
 
 
 def checked_rows(
@@ -115,7 +135,8 @@ def _checked_row(
     problems = [*not_text, *(p for p in problems if p.field not in {n.field for n in not_text})]
     if problems or not (particulars and identifier and acceded_on):
         return CheckedRow(line, None, tuple(problems))
-    return CheckedRow(line, ListEntry(identifier, particulars, acceded_on, address))
+    entry = ListEntry(identifier, particulars, acceded_on, address)
+    return CheckedRow(line, entry, name_confirmed=cell.get(NAME_CONFIRMED, ""))
 
 
 def _particulars(

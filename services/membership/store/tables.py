@@ -1,5 +1,7 @@
 """The tables of membership."""
 
+from typing import Any
+
 from sqlalchemy import (
     ARRAY,
     Boolean,
@@ -13,6 +15,8 @@ from sqlalchemy import (
     String,
     Table,
     Text,
+    func,
+    literal_column,
     text,
 )
 
@@ -200,6 +204,17 @@ particulars = Table(
     searched("searched_contacts", "legal_representative", "contact_email", "contact_phone"),
     comment="valid_until: the day from which the next row is valid; null for the latest row",
 )
+
+
+def names_in(table: Table) -> list[Any]:
+    """SQL: the Chinese and the English name in ``searched_names``. Parameters would keep PostgreSQL from using their indexes."""
+    space = literal_column("' '", Text)
+    return [func.split_part(table.c.searched_names, space, literal_column(n)) for n in "12"]
+
+
+for _table in (applications, particulars):
+    for _place, _name in enumerate(names_in(_table), start=1):
+        Index(f"ix_{_table.name}_name_{_place}", _name, postgresql_using="hash")
 
 mandates = Table(
     "mandates",

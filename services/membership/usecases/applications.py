@@ -1,6 +1,7 @@
 """Applications, from submission to accession, refusal, retraction or closing."""
 
 from collections.abc import Sequence
+from dataclasses import asdict
 from datetime import datetime
 from typing import Any
 
@@ -15,10 +16,12 @@ from services.membership.domain.application import (
 from services.membership.domain.errors import TooManyApplications
 from services.membership.domain.identifier import checked_identifier
 from services.membership.domain.member import Member
+from services.membership.domain.namesakes import check_no_namesake
 from services.membership.domain.particulars import Particulars
 from services.membership.domain.period import AccessionBasis
 from services.membership.store import applications, documents, members
 from services.membership.usecases.application_news import tell_applicant, tell_registrars
+from services.membership.usecases.namesakes import namesakes_of
 from services.membership.usecases.register import close_applications, lock_register
 from shared.db.files import Upload
 from shared.db.rulebooks import rulebook_in_force
@@ -137,14 +140,20 @@ async def approve_application(
     registrar: Actor,
     expected: Expected,
     issuer: Issuer | None = None,
+    *,
+    is_confirmed: bool = False,
 ) -> Application:
     """Approve an application, and close the others of the same legal entity.
 
-    The unit becomes a member only when the instrument is signed.
+    The unit becomes a member only when the instrument is signed. ``is_confirmed``: it may have the name of another unit.
     """
+    await lock_register(work)  # so that no other unit gets the name meanwhile
     application = await _locked_application(work, application_id, registrar, expected)
     last_day = (await rulebook_in_force(work)).last_day(SIGNATURE_TERM, work.today)
     application.approve(subject_of(registrar), work.now, last_day)
+    if not is_confirmed:
+        others = await namesakes_of(work, application.identifier, asdict(application.particulars))
+        check_no_namesake(others, is_registrar=True)
     await applications.save_application(work, application)
     await tell_applicant(work, application, "approved", issuer)
     await close_applications(work, [application.identifier], but=[application.id])

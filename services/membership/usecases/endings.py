@@ -20,7 +20,7 @@ from services.membership.domain.facts import EndingAnnounced, EndingNotified, Pe
 from services.membership.domain.member import Member
 from services.membership.domain.period import Annulment, Cancellation, Ending, Objection, Reversal
 from services.membership.store import endings, members
-from services.membership.usecases.member_news import tell_unit
+from services.membership.usecases.member_news import tell_registrars_of_withdrawal, tell_unit
 from services.membership.usecases.register import lock_register
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.work import Work
@@ -48,6 +48,7 @@ async def withdraw(
     )
     on = next(f.effective_on for f in happened if isinstance(f, EndingAnnounced | PeriodEnded))
     await tell_unit(work, member, by, ["withdrawal"], on)
+    await tell_registrars_of_withdrawal(work, member, "withdrawal", on)
     await register.enter((member, happened))
 
 
@@ -104,6 +105,8 @@ async def retract_ending(
     happened = retract(member, kind, work.now, by_registrar=by.has(Role.REGISTRAR))
     if not any(isinstance(fact, EndingNotified) for fact in happened):  # else it hears of that
         await tell_unit(work, member, by, ["withdrawal_retraction"])
+    if not by.has(Role.REGISTRAR):
+        await tell_registrars_of_withdrawal(work, member, "withdrawal_retraction", work.today)
     await register.enter((member, happened))
 
 

@@ -23,6 +23,7 @@ from services.membership.store import claim_codes, imports
 from services.membership.store.imports import RowReport
 from services.membership.usecases.listed_changes import change_listed
 from services.membership.usecases.listed_members import Addresses, NewMembers
+from services.membership.usecases.namesakes import ListedNames
 from services.membership.usecases.register import LockedRegister, lock_register
 from services.membership.usecases.workbooks import XLSX, workbook_rows
 from shared.db.rulebooks import rulebook_in_force
@@ -125,10 +126,10 @@ async def _check(database: Database, job: Row[Any], act: Act, *, names_addresses
         if job.has_changes
         else checked_rows(table, today, sectors, names_addresses=names_addresses)
     )
-    checked, is_refused = 0, False
+    checked, is_refused, names = 0, False, ListedNames()
     while piece := await asyncio.to_thread(_next, rows):
         async with database.begin() as work:
-            reports = await act(work, job, piece)
+            reports = await act(work, job, await names.checked(work, piece))
             is_refused = is_refused or any(report.problems for report in reports)
             if job.dry_run:
                 reports = [

@@ -47,7 +47,7 @@ async def change_listed(
     news: list[MemberRecordChanged] = []
     at = next_moment(work, register)
     for unit in units:
-        member = known.get(unit.id or unit.identifier)
+        member = known.get(unit.unit)
         report, what = _change(unit, member, at)
         reports.append(report)
         if register is not None and member is not None and what:

@@ -9,6 +9,7 @@ from services.membership.domain.facts import ParticularsChanged
 from services.membership.domain.identifier import checked_identifier
 from services.membership.domain.mandate import Mandate
 from services.membership.domain.member import Member
+from services.membership.domain.namesakes import check_no_namesake
 from services.membership.domain.particulars import (
     Particulars,
     changed,
@@ -19,12 +20,13 @@ from services.membership.domain.particulars import (
 )
 from services.membership.domain.period import AccessionBasis
 from services.membership.store import members
-from services.membership.usecases.member_news import tell_unit
+from services.membership.usecases.member_news import tell_registrars_of_particulars, tell_unit
+from services.membership.usecases.namesakes import namesakes_of
 from services.membership.usecases.register import LockedRegister, lock_register
 from shared.contracts.membership import RecordChange
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.work import Work
-from shared.kernel.actor import Actor, Subject
+from shared.kernel.actor import Actor, Role, Subject
 from shared.kernel.ids import new_id
 from shared.kernel.terms import civil_day, start_of
 from shared.kernel.versions import Expected
@@ -37,8 +39,13 @@ async def change_particulars(
     changes: Mapping[str, Any],
     by: Actor,
     expected: Expected,
+    *,
+    is_confirmed: bool = False,
 ) -> None:
-    """Change some of a member's particulars from a day on. The register of earlier days keeps the old ones."""
+    """Change some of a member's particulars from a day on. The register of earlier days keeps the old ones.
+
+    ``is_confirmed``: the new name may be that of another unit.
+    """
     register = await lock_register(work)
     member = await members.lock_member(work, member_id, expected)
     member.running(work.now)
@@ -53,6 +60,11 @@ async def change_particulars(
         today=work.today,
         register_version=version,
     )
+    is_registrar, others = by.has(Role.REGISTRAR), await namesakes_of(work, member.id, changes)
+    if not is_confirmed:
+        check_no_namesake(others, is_registrar=is_registrar)
+    if not is_registrar:
+        await tell_registrars_of_particulars(work, member, before, valid_from, others)
     member.version += 1
     (row,) = (row for row in member.particulars if row.entered_version == version)
     await tell_unit(
@@ -69,16 +81,17 @@ async def follow_handover(
     work: Work, register: LockedRegister, member: Member, mandate: Mandate
 ) -> None:
     """Let the particulars name the person who got ``mandate``, if it is that of the legal representative."""
-    version = register.moment.register_version
+    version, on = register.moment.register_version, civil_day(mandate.valid_from, work.zone)
     particulars = handed_over(
         member.particulars,
         mandate,
-        valid_from=civil_day(mandate.valid_from, work.zone),
+        valid_from=on,
         today=work.today,
         register_version=version,
     )
     if particulars is not None:
-        member.particulars = particulars
+        before, member.particulars = row_of(on, member.particulars).particulars, particulars
+        await tell_registrars_of_particulars(work, member, before, on)
         (row,) = (row for row in particulars if row.entered_version == version)
         await register.enter((member, [ParticularsChanged(row)]))
 

@@ -163,7 +163,7 @@ OF_APPLICATION = (
     Act(Who.LEGAL, "/instrument"),
 )
 OF_MEMBER = (
-    Act(Who.FULL, "", {"legal_name_en": "Renamed Ltd."}, "PATCH"),
+    Act(Who.FULL, "", {"legal_name_en": "Renamed Ltd.", "name_confirmed": True}, "PATCH"),
     Act(Who.REGISTRAR, "/claim-code", {"reasons": "The chair has died."}, is_seen=False),
     Act(Who.FULL, "/representatives", a_mandate("li")),
     Act(Who.FULL, "/withdrawal", {"effective_on": LATER}),

@@ -7,11 +7,15 @@ from datetime import date, datetime, timedelta
 from itertools import count
 from typing import Any
 
+import httpx
 from sqlalchemy import text
+from starlette.applications import Starlette
 from stdnum.cn import uscc
 
 from deploy.clock import TestClock, Timed
 from deploy.embedded.caller import Caller, if_match, path_of
+from deploy.portal.app import Portal
+from deploy.portal.sign_in import TOKEN, SignIn
 from services.membership.store.register import lock_head
 from shared.contracts.base import Envelope, Event
 from shared.contracts.cases import CancellationDecided, Decider, MeasureAnnulled
@@ -24,7 +28,7 @@ from tests.support.eventually import eventually
 from tests.support.office import ServiceOffice
 from tests.support.postgres import ZONE
 from tests.support.standins import StandIn
-from tests.support.suite import ISSUER, RunningApp
+from tests.support.suite import ISSUER, RunningApp, token
 
 DAY = timedelta(days=1)
 
@@ -226,6 +230,19 @@ class Office(ServiceOffice):
         await self.run_timer("run_imports")
         finished: Json = await self.registrar.get(f"/v1/imports/{job['id']}")
         return finished
+
+    @asynccontextmanager
+    async def on_pages(self, sub: str, *roles: Role) -> AsyncIterator[httpx.AsyncClient]:
+        """A person who is signed in on the pages."""
+        api, url = self.app.http, "http://x"
+        sign_in = SignIn(
+            api, api, provider="", client_id="x", audience="x", url=url, roles_claim="roles"
+        )
+        pages = Portal(api, lambda: [self.app.app.openapi()], ZONE, url, sign_in)
+        transport = httpx.ASGITransport(app=Starlette(routes=pages.routes()))
+        cookies = {TOKEN: token(sub, *roles)}
+        async with httpx.AsyncClient(transport=transport, base_url=url, cookies=cookies) as person:
+            yield person
 
     async def announced(self, *types: type[Event]) -> list[Envelope]:
         """All events in the outbox in order, or only those of ``types``."""

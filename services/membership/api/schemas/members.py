@@ -47,6 +47,11 @@ _HISTORY: dict[str, JsonValue] = {
 _EVIDENCE = "市监登字〔2026〕第 118 号"
 
 
+NameConfirmed = Annotated[
+    Flag, Field(description="Another unit has this name, and the two are different units.")
+]
+
+
 def _absent() -> Any:
     """The default of a field that was not sent. The field does not accept ``null``."""
 
@@ -200,6 +205,7 @@ class ChangeParticulars(Body):
     contact_phone: Line | None = None
     group: Line | None = None
     unreachable: Flag = Field(default_factory=_absent)
+    name_confirmed: NameConfirmed = False
 
 
 class TakeoverOut(View):
