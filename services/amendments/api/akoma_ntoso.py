@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from datetime import date
 from xml.etree.ElementTree import Element, SubElement, indent, register_namespace, tostring
 
-from services.amendments.api.markdown import REPEALED, missing_text
+from services.amendments.api.markdown import REPEALED, exported_text, missing_text
 from services.amendments.domain.headings import ProvisionKind
 from services.amendments.domain.provision import (
     ConventionText,
@@ -145,7 +145,7 @@ def _top_level(
         return
     kind = provision.kind.value
     element = _provision(body, kind, _eid(provision), text, provision, language)
-    heading = provision.texts.get(language) or binding_text(provision.texts)
+    heading = exported_text(provision, language) or binding_text(provision.texts)
     _worded(SubElement(element, _q("heading")), heading, missing_text(provision, language))
     parts = text.children(provision.id)
     for part in parts:
@@ -164,7 +164,7 @@ def _with_items(
     if not items:
         _paragraphs(SubElement(element, _q("content")), provision, language)
         return element
-    before, after = around_items(provision.texts.get(language) or "")
+    before, after = around_items(exported_text(provision, language))
     list_eid = f"{_eid(provision)}__list_1"
     items_list = SubElement(element, _q("list"), eId=list_eid)
     _paragraphs(SubElement(items_list, _q("intro")), provision, language, before)
@@ -196,7 +196,7 @@ def _paragraphs(
     holder: Element, provision: Provision, language: Language, some: Sequence[str] = ()
 ) -> None:
     """Add the paragraphs of a provision, or ``some`` of them."""
-    for wording in some or (provision.texts.get(language) or "").split("\n"):
+    for wording in some or exported_text(provision, language).split("\n"):
         _worded(SubElement(holder, _q("p")), wording, missing_text(provision, language))
 
 

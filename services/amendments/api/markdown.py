@@ -14,6 +14,7 @@ from shared.kernel.text import Language, Text, around_items
 
 REPEALED = Text("（已废止）", "(repealed)")
 _NOT_TRANSLATED = Text("（无文字）", "(not translated)")
+_OLDER = "(translation of an earlier wording)"
 _SPECIAL = re.compile(r"([\\`*_\[\]<>#|~!&])")
 _LIST = re.compile(r"^(\d*)([.)+-])", re.MULTILINE)
 """The beginning of a paragraph that Markdown would show as a list."""
@@ -54,10 +55,17 @@ def missing_text(provision: Provision, language: Language) -> str:
     return (REPEALED if provision.is_repealed else _NOT_TRANSLATED).in_language(language)
 
 
+def exported_text(provision: Provision, language: Language) -> str:
+    """The text of a provision, or nothing. An older translation begins with a note."""
+    if language == "en" and provision.older_translation:
+        return f"{_OLDER} {provision.older_translation}"
+    return provision.texts.get(language) or ""
+
+
 def _paragraphs(text: ConventionText, language: Language) -> Iterator[str]:
     after_items: list[str] = []
     for provision in text.provisions:
-        wording = provision.texts.get(language)
+        wording = exported_text(provision, language)
         shown = _escaped(wording) if wording else missing_text(provision, language)
         label = text.label(provision, language)
         if provision.kind is ProvisionKind.ITEM:

@@ -50,7 +50,8 @@ async def list_translations(desk: CurrentDesk, pager: CurrentPager) -> Page[Tran
 async def translate(body: Translate, desk: CurrentDesk) -> TranslationOut:
     """This needs no ballot, because the English text is not legally binding.
 
-    All versions in which the provision has the same Chinese text get the new translation.
+    All versions in which the provision has the same Chinese text get the new translation. To confirm that an older
+    translation still fits, send the same words.
     """
     return TranslationOut.from_row(
         await texts.translate(

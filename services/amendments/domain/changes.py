@@ -32,7 +32,7 @@ BY_BALLOT: frozenset[GivenBy] = frozenset({"text", "members"})
 
 @dataclass(frozen=True, slots=True)
 class ReplaceProvision:
-    """Replaces the text of a provision. Without an English text, the provision is shown as not translated."""
+    """Replaces the text of a provision. Without an English text, the present one stays, marked as older."""
 
     id: str
     texts: Wording
@@ -169,7 +169,7 @@ def _replaced(text: ConventionText, change: ReplaceProvision, at: str) -> Conven
     texts = _checked(change.texts, present.kind, text.binding, at)
     if texts[text.binding] == present.texts[text.binding]:
         raise _refused("nothing changed", f"{at}/texts/{text.binding}")
-    return _with(text, {change.id: replace(present, texts=texts)})
+    return _with(text, {change.id: present.reworded(texts)})
 
 
 def _repealed(
@@ -182,7 +182,7 @@ def _repealed(
     changed.update(fallen)
     nothing: Wording = dict.fromkeys(LANGUAGES)
     return _with(
-        text, {key: replace(p, texts=nothing, is_repealed=True) for key, p in fallen.items()}
+        text, {key: replace(p.reworded(nothing), is_repealed=True) for key, p in fallen.items()}
     )
 
 

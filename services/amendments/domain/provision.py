@@ -4,7 +4,7 @@ import hashlib
 import re
 import unicodedata
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from functools import cached_property
 
@@ -65,7 +65,11 @@ def is_wording(text: str, kind: ProvisionKind = ProvisionKind.ARTICLE) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class Provision:
-    """A chapter, section, article, item or annex. The text of a chapter, section or annex is its title. A repealed provision has no text."""
+    """A chapter, section, article, item or annex. The text of a chapter, section or annex is its title. A repealed provision has no text.
+
+    ``older_translation``: the English text of an earlier wording, until the present one is translated. It is not in ``texts``,
+    because the first releases would show it there without a warning.
+    """
 
     id: str
     kind: ProvisionKind
@@ -73,6 +77,17 @@ class Provision:
     parent: str | None
     texts: Wording
     is_repealed: bool = False
+    older_translation: str | None = None
+
+    @property
+    def shown(self) -> Wording:
+        """The texts that people read. The English one can be older than the Chinese one."""
+        return {**self.texts, "en": self.texts.get("en") or self.older_translation}
+
+    def reworded(self, texts: Wording) -> "Provision":
+        """The provision with other texts. If they have no English one, the present one stays as an older translation."""
+        older = None if texts.get("en") or not texts.get("zh") else self.shown["en"]
+        return replace(self, texts=texts, older_translation=older)
 
     @property
     def law(self) -> tuple[str | None, bool]:

@@ -166,4 +166,4 @@ def _taken_out(old: Provision, language: Language) -> ProvisionRedline:
 
 
 def _wording(provision: Provision | None, language: Language) -> str:
-    return (provision and provision.texts.get(language)) or ""
+    return (provision and provision.shown.get(language)) or ""

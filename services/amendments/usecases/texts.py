@@ -135,16 +135,16 @@ async def translate(
 ) -> Translation:
     """Change the English text of a provision, in all versions in which the provision has the same Chinese text.
 
-    This needs no ballot, because the English text is not legally binding. Raises ProvisionUnknown and
-    TranslationNotPossible.
+    This needs no ballot, because the English text is not legally binding. An older translation that still fits can be
+    confirmed with the same words. Raises ProvisionUnknown and TranslationNotPossible.
     """
     locked = await convention.lock_convention(work)
     latest = await convention.get_latest_version(work)
     provision = latest.text.get(provision_id)
     if provision.is_repealed:
         raise ProvisionUnknown
-    before = provision.texts.get("en")
-    if not is_wording(text, provision.kind) or text == before:
+    before = provision.shown["en"]
+    if not is_wording(text, provision.kind) or text == provision.texts.get("en"):
         raise TranslationNotPossible
     translated = [
         _translated(version, provision_id, text)
@@ -164,7 +164,7 @@ async def translate(
 
 def _translated(version: Version, provision_id: str, text: str) -> Version:
     provisions = tuple(
-        replace(p, texts={**p.texts, "en": text}) if p.id == provision_id else p
+        p.reworded({**p.texts, "en": text}) if p.id == provision_id else p
         for p in version.text.provisions
     )
     return replace(version, text=replace(version.text, provisions=provisions))

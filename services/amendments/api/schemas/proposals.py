@@ -49,7 +49,7 @@ _BASIS = {"rule": "amendment.adoption", "article": "27", "rulebook_version": 1}
 
 
 class ReplaceIn(Body):
-    """Replaces the text of a provision. Without an English text, the provision is shown as not translated."""
+    """Replaces the text of a provision. Without an English text, the present one stays, marked as older."""
 
     kind: Literal["replace"]
     id: ProvisionId

@@ -23,6 +23,10 @@ from shared.http.views import View, sent
 from shared.kernel.text import Language
 
 ProvisionId = Annotated[str, StringConstraints(pattern=PROVISION_ID_PATTERN, max_length=20)]
+IsOlder = Annotated[
+    bool,
+    Field(description="True if the English text is the translation of an earlier Chinese wording."),
+]
 
 
 class Translate(Body):
@@ -75,6 +79,7 @@ class ProvisionOut(View):
     label: WordingOut
     parent: str | None
     texts: WordingOut
+    is_translation_older: IsOlder
     is_repealed: bool
     changed_in: Annotated[
         int, Field(description="The version that introduced or last changed the provision.")
@@ -102,7 +107,8 @@ def provisions_out(
             citation=citation(provision.id),
             label=WordingOut(zh=text.label(provision, "zh"), en=text.label(provision, "en")),
             parent=provision.parent,
-            texts=WordingOut.of(provision.texts),
+            texts=WordingOut.of(provision.shown),
+            is_translation_older=provision.older_translation is not None,
             is_repealed=provision.is_repealed,
             changed_in=changed.get(provision.id, version.number),
             interpretations=beside.get(provision.id, []),
@@ -222,6 +228,7 @@ class ProvisionRedlineOut(View):
     difference: Difference
     zh: list[RunOut]
     en: list[RunOut]
+    is_translation_older: IsOlder
 
     @classmethod
     def of(
@@ -236,6 +243,7 @@ class ProvisionRedlineOut(View):
             difference=en.difference,
             zh=[RunOut.of(opcode) for opcode in zh.opcodes],
             en=[RunOut.of(opcode) for opcode in en.opcodes],
+            is_translation_older=provision.older_translation is not None,
         )
 
 
