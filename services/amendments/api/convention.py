@@ -19,7 +19,6 @@ from services.amendments.api.schemas.texts import (
     VersionOut,
     provisions_out,
 )
-from services.amendments.domain.provision import NUMBER_PATTERN
 from services.amendments.domain.version import history
 from services.amendments.store import convention
 from services.amendments.store.interpretations import holding_interpretations
@@ -29,6 +28,7 @@ from shared.http.access import PUBLIC_ACCESS
 from shared.http.paging import CurrentPager, Page
 from shared.http.router import new_router
 from shared.http.strict import Day
+from shared.kernel.provisions import NUMBER_PATTERN
 from shared.kernel.text import Language
 
 JSON, MARKDOWN = "application/json", "text/markdown"

@@ -7,12 +7,12 @@ from fastapi import Query
 from services.amendments.api.desk import CurrentDesk
 from services.amendments.api.schemas.interpretations import InterpretationOut, IssueInterpretation
 from services.amendments.api.texts import SECRETARY
-from services.amendments.domain.provision import PROVISION_ID_PATTERN
 from services.amendments.store import interpretations as store
 from services.amendments.usecases import interpretations
 from shared.http.access import PUBLIC_ACCESS
 from shared.http.paging import CurrentPager, Page
 from shared.http.router import id_path, new_router
+from shared.kernel.provisions import PROVISION_ID_PATTERN
 
 router = new_router(
     "Interpret the convention", "/interpretations", PUBLIC_ACCESS, large_bodies=True

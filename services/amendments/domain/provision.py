@@ -18,6 +18,7 @@ from services.amendments.domain.headings import (
 from services.amendments.domain.text_errors import ProvisionUnknown
 from shared.kernel.actor import Subject
 from shared.kernel.chain import canonical
+from shared.kernel.provisions import PROVISION_ID_PATTERN
 from shared.kernel.text import Language, is_unseen
 
 LANGUAGES: tuple[Language, ...] = ("zh", "en")
@@ -38,10 +39,7 @@ def binding_text(texts: Wording) -> str | None:
 WORDING_CHARACTERS = 20_000
 _WITHOUT_MEANING = frozenset({"Co", "Cn"})
 
-_NUMBER = r"[1-9]\d{0,2}(?:-[1-9]\d?)?"
-NUMBER_PATTERN = f"^{_NUMBER}$"
-PROVISION_ID_PATTERN = f"^(ch|art|anx)_{_NUMBER}(?:_{_NUMBER})?$"
-_ID = re.compile(rf"(ch|art|anx)_({_NUMBER})(?:_({_NUMBER}))?", re.ASCII)
+_ID = re.compile(PROVISION_ID_PATTERN, re.ASCII)
 _KINDS = {"ch": ProvisionKind.CHAPTER, "art": ProvisionKind.ARTICLE, "anx": ProvisionKind.ANNEX}
 _PREFIXES = {kind: prefix for prefix, kind in _KINDS.items()}
 
@@ -164,13 +162,13 @@ class Place:
     @classmethod
     def of(cls, provision_id: str) -> "Place":
         """Parse an id such as ``ch_1``, ``art_9-1``, ``art_9_2`` or ``anx_1_2``. Raises ProvisionUnknown."""
-        match = _ID.fullmatch(provision_id)
-        if match is None:
+        if not _ID.fullmatch(provision_id):
             raise ProvisionUnknown
-        if match[3]:
-            kind = ProvisionKind.SECTION if match[1] == "ch" else ProvisionKind.ITEM
-            return cls(kind, Number.parse(match[3]), f"{match[1]}_{match[2]}")
-        return cls(_KINDS[match[1]], Number.parse(match[2]))
+        prefix, number, *part = provision_id.split("_")
+        if part:
+            kind = ProvisionKind.SECTION if prefix == "ch" else ProvisionKind.ITEM
+            return cls(kind, Number.parse(part[0]), f"{prefix}_{number}")
+        return cls(_KINDS[prefix], Number.parse(number))
 
     @property
     def id(self) -> str:

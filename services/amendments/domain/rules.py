@@ -4,6 +4,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
 from services.amendments.domain.text_errors import ChangesNotApplicable, TermTooShort
+from shared.kernel.provisions import is_within
 from shared.kernel.ratio import Ratio
 from shared.kernel.rulebook import SHORTEST_DAYS, GivenBy, Rulebook, is_too_short
 from shared.kernel.terms import Term
@@ -76,7 +77,7 @@ def check_articles(
         if entry.given_by != "text":
             continue
         article = f"art_{entry.article}"
-        is_changed = any(i == article or i.startswith(f"{article}_") for i in touched)
+        is_changed = any(is_within(i, article) for i in touched)
         if is_changed and entry.key not in stated:
             raise ChangesNotApplicable(
                 reason="rule not stated", pointers=["/rule_changes"], keys=[entry.key]

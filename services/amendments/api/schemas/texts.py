@@ -11,7 +11,6 @@ from services.amendments.domain.headings import (
     ProvisionKind,
 )
 from services.amendments.domain.provision import (
-    PROVISION_ID_PATTERN,
     ConventionText,
     Provision,
     citation,
@@ -20,6 +19,7 @@ from services.amendments.domain.redline import Difference, Kind, Opcode, Provisi
 from services.amendments.domain.version import Version, VersionHead, changed_in
 from shared.http.strict import Body, Prose
 from shared.http.views import View, sent
+from shared.kernel.provisions import PROVISION_ID_PATTERN
 from shared.kernel.text import Language
 
 ProvisionId = Annotated[str, StringConstraints(pattern=PROVISION_ID_PATTERN, max_length=20)]

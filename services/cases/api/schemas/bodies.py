@@ -2,7 +2,7 @@
 
 from typing import Annotated, Literal, Self, TypeVar
 
-from pydantic import Field, StringConstraints, model_validator
+from pydantic import Field, StringConstraints, WithJsonSchema, model_validator
 from pydantic_core import PydanticCustomError
 
 from services.cases.domain import acts
@@ -14,10 +14,18 @@ from shared.contracts.base import MemberId, SectorKey
 from shared.http.strict import Body, Choice, Day, Line, Prose, Whole
 from shared.http.views import sent
 from shared.kernel.ids import id_pattern
+from shared.kernel.provisions import PROVISION_ID_PATTERN
 
 S = TypeVar("S", bound=acts.Said)
 
-Provision = Annotated[str, StringConstraints(pattern=r"^[a-z]{2,4}_[0-9a-z_]{1,30}$")]
+_FORMS = (PROVISION_ID_PATTERN, r"^[a-z]{2,4}_[0-9a-z_]{1,30}$")
+"""The second one is what the first releases took for an id. Programs may still send it."""
+
+Provision = Annotated[
+    str,
+    StringConstraints(pattern="|".join(_FORMS)),
+    WithJsonSchema({"anyOf": [{"type": "string", "pattern": form} for form in _FORMS]}),
+]
 DeadlineRule = Literal[
     "dispute.answer_term",
     "dispute.mediation_term",
