@@ -1,8 +1,9 @@
-"""Background timers: deadlines of proposals, reminders, and confirmations of votes."""
+"""Background timers: deadlines of proposals, reminders, confirmations of votes, and news of versions."""
 
-from services.amendments.store import proposals, votes
+from services.amendments.store import news, proposals, votes
 from services.amendments.usecases.ballots import act_on_deadline, confirm_votes, remind
-from shared.timers import Timer, in_separate_transactions
+from services.amendments.usecases.convention import announce_versions
+from shared.timers import Timer, in_one_transaction, in_separate_transactions
 
 TIMERS: tuple[Timer, ...] = (
     Timer(
@@ -20,4 +21,5 @@ TIMERS: tuple[Timer, ...] = (
         in_separate_transactions(votes.ids_unconfirmed, confirm_votes),
         every_seconds=10,
     ),
+    Timer("versions", in_one_transaction(announce_versions), news.next_reminder),
 )

@@ -6,7 +6,7 @@ from services.cases.domain.acts import Effect
 from services.cases.domain.allegation import Version
 from services.cases.store.members import keep_identifiers, keep_version
 from services.cases.usecases.register import enter_effect, replace_by_successor
-from shared.contracts.amendments import ConventionPromulgated, RulebookInForce
+from shared.contracts.amendments import ConventionDescribed, ConventionPromulgated, RulebookInForce
 from shared.contracts.base import RegisterChange
 from shared.contracts.membership import (
     MemberAcceded,
@@ -67,6 +67,13 @@ async def when_convention_promulgated(work: Work, event: ConventionPromulgated) 
     await keep_version(work, Version(event.version, event.in_force_on, event.changed))
 
 
+async def when_convention_described(work: Work, event: ConventionDescribed) -> None:
+    """Store a version with its repeals. Nobody can infringe a provision after its repeal (Art. 22)."""
+    await keep_version(
+        work, Version(event.version, event.in_force_on, event.changed, event.repealed)
+    )
+
+
 _KEEP_ROSTER = Reaction(when_register_changed, at_once=True)
 _KEEP_IDENTIFIERS = Reaction(when_identified, at_once=True)
 
@@ -77,4 +84,5 @@ REACTIONS: Reactions = {
     MemberCancellationMoot: [each(when_cancellation_moot)],
     RulebookInForce: [each(keep_rulebook)],
     ConventionPromulgated: [each(when_convention_promulgated)],
+    ConventionDescribed: [each(when_convention_described)],
 }

@@ -132,6 +132,68 @@ class ConventionPromulgated(
     redline_url: str | None
 
 
+class ExcerptValue(Value):
+    """Old and new words. ``before`` is null for a new provision, ``after`` for a repealed one. ``…`` marks a cut."""
+
+    before: str | None
+    after: str | None
+
+
+class QuotedProvision(Value):
+    """A changed provision. A language without a current translation has the binding words."""
+
+    provision: str
+    zh: ExcerptValue
+    en: ExcerptValue
+
+
+class ChangedRule(Value):
+    """An entry of the rulebook that a version changed."""
+
+    key: str
+    before: RatioValue | TermValue
+    after: RatioValue | TermValue
+
+
+class ConventionDescribed(
+    Event,
+    type="amendments.convention.described.v1",
+    aggregate="convention",
+    about="convention_id",
+    classification=Classification.PUBLIC,
+):
+    """What a version of the convention changes. It comes directly before the event of its promulgation.
+
+    For a version that one of the first releases published, it comes after the upgrade. ``repealed``: those of the ``changed``
+    provisions that bind nobody from ``in_force_on`` on. ``quoted``: the first ones of ``changed``; none for version 1.
+    """
+
+    retained = True
+
+    convention_id: str
+    version: Annotated[int, Field(ge=1)]
+    in_force_on: date
+    text_digest: Digest
+    changed: list[str]
+    repealed: list[str]
+    quoted: list[QuotedProvision]
+    rules: list[ChangedRule]
+
+
+class ConventionCameIntoForce(
+    Event,
+    type="amendments.convention.came_into_force.v1",
+    aggregate="convention",
+    about="convention_id",
+    classification=Classification.PUBLIC,
+):
+    """The first day of a version has come that was published on an earlier day (Art. 31)."""
+
+    convention_id: str
+    version: Annotated[int, Field(ge=1)]
+    in_force_on: date
+
+
 class ConventionTranslated(
     Event,
     type="amendments.convention.translated.v1",

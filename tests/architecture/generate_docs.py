@@ -15,7 +15,8 @@ from pydantic import SecretStr
 from pydantic_core import to_jsonable_python
 from pydantic_settings import BaseSettings
 
-from services.notifications.wording.templates import TEMPLATES, announcement_of
+from services.notifications.wording.templates import TEMPLATES, Background, announcement_of
+from shared.contracts.amendments import ConventionDescribed
 from shared.contracts.catalog import CATALOG, published_examples
 from shared.kernel.lifecycle import Lifecycle
 from shared.settings import SuiteSettings
@@ -53,9 +54,11 @@ def _notices() -> Iterator[str]:
     yield from ("# Notices", "", MADE, "")
     yield "The notice that members get for each event, filled in with the event's published example."
     yield "Source: `services/notifications/templates`."
+    described = published_examples()[ConventionDescribed.type]["data"]
+    background = Background(version=ConventionDescribed(**described))
     for type_, template in TEMPLATES.items():
         event = CATALOG[type_].event.model_validate(published_examples()[type_]["data"])
-        notice = announcement_of(event, SuiteSettings().organ_zone)
+        notice = announcement_of(event, SuiteSettings().organ_zone, background=background)
         yield from ("", f"## {type_}", "")
         to, number = template.to or "all members", notice.series or notice.number or "none"
         yield f"To: {to}. Category: {template.category}. Number: {number}."

@@ -64,15 +64,16 @@ def between(old: str, new: str) -> list[Opcode]:
     the common beginning and the common end is one change.
     """
     before, after = tuple(tokens(old)), tuple(tokens(new))
-    start = _common(before, after)
-    end = _common(before[start:][::-1], after[start:][::-1])
+    start = common_length(before, after)
+    end = common_length(before[start:][::-1], after[start:][::-1])
     tail = len(before) - end
     middle = _compared(before[start:tail], after[start : len(after) - end])
     whole = (_equal(before[:start]), *middle, _equal(before[tail:]))
     return list(_merged(opcode for opcode in whole if opcode.old or opcode.new))
 
 
-def _common(before: Sequence[str], after: Sequence[str]) -> int:
+def common_length(before: Sequence[str], after: Sequence[str]) -> int:
+    """The number of tokens with which both begin."""
     return sum(
         1 for _ in takewhile(lambda pair: pair[0] == pair[1], zip(before, after, strict=False))
     )

@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
+from zoneinfo import ZoneInfo
 
 from services.amendments.domain.provision import ConventionText, Provision
 from services.amendments.domain.text_errors import (
@@ -12,6 +13,7 @@ from services.amendments.domain.text_errors import (
     NotYetInForce,
     ProvisionUnknown,
 )
+from shared.kernel.terms import morning_of
 
 IMPORT, BUNDLED = "import", "bundled"
 
@@ -39,12 +41,22 @@ class VersionHead:
         """Whether this is the bundled summary, which is not the text of a convention."""
         return self.source == BUNDLED
 
+    def reminder(self, today: date, zone: ZoneInfo) -> datetime | None:
+        """The morning of its first day, if that is after ``today``. Units that join until then miss its promulgation."""
+        day = self.in_force_on
+        return morning_of(day, zone) if day and day > today else None
+
 
 @dataclass(frozen=True, kw_only=True)
 class Version(VersionHead):
     """A version of the convention with its text."""
 
     text: ConventionText
+
+    @property
+    def changed_provisions(self) -> list[Provision]:
+        """The provisions that this version introduced, changed or repealed, in order."""
+        return [self.text.by_id[id] for id in self.changed if id in self.text.by_id]
 
 
 def check_import_dates(valid_on: date | None, in_force_on: date | None) -> None:

@@ -50,6 +50,11 @@ versions = Table(
     Column("promulgated_at", Instant),
     Column("source", String(64), nullable=False),
     Column("changed", ARRAY(String(80), as_tuple=True), nullable=False),
+    Column(
+        "remind_at",
+        Instant,
+        comment="When members hear that the version has come into force. Null if they have heard",
+    ),
 )
 
 translations = Table(

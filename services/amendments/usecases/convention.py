@@ -6,11 +6,16 @@ from dataclasses import asdict
 from datetime import date
 from typing import Any, Literal
 
+from services.amendments.domain.excerpts import MOST_QUOTED, excerpt
+from services.amendments.domain.provision import LANGUAGES
 from services.amendments.domain.text_errors import DayOrVersion, NotYetInForce, VersionUnknown
 from services.amendments.domain.version import Version
-from services.amendments.store import convention
+from services.amendments.store import convention, news
 from services.amendments.store.summary import bundled_summary
 from shared.contracts.amendments import (
+    ChangedRule,
+    ConventionCameIntoForce,
+    ConventionDescribed,
     ConventionPromulgated,
     RatioValue,
     RulebookEntry,
@@ -33,6 +38,7 @@ async def publish_version(work: Work, version: Version, occasion: Occasion) -> N
     """Store a version and publish the event for it. The version must have its dates."""
     locked = await convention.lock_convention(work)
     await convention.save_version(work, version)
+    await _describe(work, locked.id, version)
     before = version.number - 1
     await work.announce(
         ConventionPromulgated.model_validate(
@@ -45,13 +51,75 @@ async def publish_version(work: Work, version: Version, occasion: Occasion) -> N
                 "in_force_on": version.in_force_on,
                 "rulebook_version": version.rulebook_version,
                 "text_digest": version.text.digest,
-                "changed": [i for i in version.changed if i in version.text.by_id],
+                "changed": [provision.id for provision in version.changed_provisions],
                 "redline_url": f"/v1/convention/redline?from={before}&to={version.number}"
                 if before
                 else None,
             }
         )
     )
+
+
+async def _describe(work: Work, convention_id: str, version: Version) -> None:
+    """Announce what a version changes. If its first day is still to come, members will hear of it again on that day."""
+    changed = version.changed_provisions
+    await work.announce(
+        ConventionDescribed.model_validate(
+            {
+                "convention_id": convention_id,
+                "version": version.number,
+                "in_force_on": version.in_force_on,
+                "text_digest": version.text.digest,
+                "changed": [provision.id for provision in changed],
+                "repealed": [provision.id for provision in changed if provision.is_repealed],
+                "quoted": await _quoted(work, version),
+                "rules": await _changed_rules(work, version),
+            }
+        )
+    )
+    await news.set_reminder(work, version.number, version.reminder(work.today, work.zone))
+
+
+async def _quoted(work: Work, version: Version) -> list[dict[str, Any]]:
+    if version.number == 1:
+        return []
+    old = (await convention.get_version(work, version.number - 1)).text.by_id
+    return [
+        {"provision": new.id}
+        | {language: asdict(excerpt(old.get(new.id), new, language)) for language in LANGUAGES}
+        for new in version.changed_provisions[:MOST_QUOTED]
+    ]
+
+
+async def _changed_rules(work: Work, version: Version) -> list[ChangedRule]:
+    keys = [key for key in version.changed if key not in version.text.by_id]
+    if not keys:
+        return []
+    old = (await convention.get_rulebook(work, version.rulebook_version - 1)).entries
+    new = (await convention.get_rulebook(work, version.rulebook_version)).entries
+    return [
+        ChangedRule(key=key, before=rule_value(old[key].value), after=rule_value(new[key].value))
+        for key in keys
+        if key in old and key in new
+    ]
+
+
+async def announce_versions(work: Work) -> int:
+    """Describe the versions that the first releases published, and announce first days. Returns the number of both."""
+    if not await news.undescribed(work) and not await news.to_remind(work):
+        return 0
+    locked = await convention.lock_convention(work)
+    begun, undescribed = await news.to_remind(work), await news.undescribed(work)
+    for number in undescribed:
+        await _describe(work, locked.id, await convention.get_version(work, number))
+    for number, day in begun:
+        if day is not None and day <= work.today:  # a later import can have changed the day
+            await work.announce(
+                ConventionCameIntoForce(convention_id=locked.id, version=number, in_force_on=day)
+            )
+        if number not in undescribed:
+            await news.set_reminder(work, number, None)
+    return len(undescribed) + len(begun)
 
 
 async def publish_rulebook(work: Work, rulebook: Rulebook, in_force_on: date) -> None:

@@ -3,10 +3,11 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
-from itertools import pairwise
+from itertools import dropwhile
 
 from services.cases.domain.acts import Allegation, Conduct
-from services.cases.domain.errors import OutsideMembership, UnknownProvision
+from services.cases.domain.errors import OutsideMembership, ProvisionRepealed, UnknownProvision
+from shared.kernel.provisions import is_within
 from shared.kernel.terms import Term
 
 ONE_DAY = timedelta(days=1)
@@ -14,11 +15,15 @@ ONE_DAY = timedelta(days=1)
 
 @dataclass(frozen=True, slots=True)
 class Version:
-    """A version of the convention: its number, its first day in force, and the ids of the provisions that it changed."""
+    """A version of the convention: its number, its first day in force, and the ids of the provisions that it changed.
+
+    ``repealed``: those of them that it repealed.
+    """
 
     number: int
     in_force_on: date
     changed: Sequence[str]
+    repealed: Sequence[str] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,7 +50,7 @@ def allegations_of(
 ) -> list[Allegation]:
     """Split each conduct, so that each part has one wording of the provision and lies in one membership, until ``today``.
 
-    ``versions``: in order. Raises UnknownProvision, and OutsideMembership if no day of a conduct remains.
+    ``versions``: in order. Raises UnknownProvision, ProvisionRepealed, and OutsideMembership if no day of a conduct remains.
     """
     parts = [
         (said, part) for said in conduct for part in _parts(said, versions, memberships, today)
@@ -59,12 +64,10 @@ def allegations_of(
 def _parts(
     said: Conduct, versions: Sequence[Version], memberships: Sequence[Membership], today: date
 ) -> list[tuple[date, date]]:
-    wordings = [version for version in versions if said.provision in version.changed]
-    if not wordings:
-        raise UnknownProvision
+    check_not_repealed(said.provision, versions, said.from_on)
     found = [
         (start, end)
-        for first, last in _days_of(wordings)
+        for first, last in _days_of(said.provision, versions)
         for membership in memberships
         if (start := max(said.from_on, first, membership.acceded_on))
         <= (end := min(said.to_on, today, last, membership.left_on or date.max))
@@ -74,10 +77,30 @@ def _parts(
     return found
 
 
-def _days_of(wordings: Sequence[Version]) -> Iterator[tuple[date, date]]:
-    for wording, following in pairwise(wordings):
-        yield wording.in_force_on, following.in_force_on - ONE_DAY
-    yield wordings[-1].in_force_on, date.max
+def check_not_repealed(provision: str, versions: Sequence[Version], on: date) -> None:
+    """Check that a provision was not repealed on the day ``on`` or earlier. Raises ProvisionRepealed."""
+    for version in versions:
+        if provision in version.repealed and version.in_force_on <= on:
+            raise ProvisionRepealed(repealed_on=version.in_force_on.isoformat())
+
+
+def _days_of(provision: str, versions: Sequence[Version]) -> Iterator[tuple[date, date]]:
+    """The first and the last day of each wording of a provision, until its repeal. Raises UnknownProvision.
+
+    An article reads differently if one of its items changes, and an item if the words of its article do.
+    """
+    wordings = [
+        version
+        for version in dropwhile(lambda earlier: provision not in earlier.changed, versions)
+        if any(is_within(id, provision) or is_within(provision, id) for id in version.changed)
+    ]
+    if not wordings:
+        raise UnknownProvision
+    last_days = [*(following.in_force_on - ONE_DAY for following in wordings[1:]), date.max]
+    for wording, last_day in zip(wordings, last_days, strict=True):
+        if provision in wording.repealed:
+            return
+        yield wording.in_force_on, last_day
 
 
 def _version_on(versions: Sequence[Version], day: date) -> int:

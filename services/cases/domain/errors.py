@@ -239,6 +239,13 @@ class UnknownProvision(Invalid):
     title = Text("公约中没有该条款", "The convention has no such provision")
 
 
+class ProvisionRepealed(Invalid):
+    """The provision was repealed. It does not apply to conduct from ``repealed_on`` on, and no inspection can ask about it."""
+
+    zh = "该条款已废止，不适用于 ``repealed_on`` 起的行为，也不能再就其开展检查。"
+    title = Text("该条款已废止", "The provision was repealed")
+
+
 class OutsideMembership(Invalid):
     """All of the conduct was outside the unit's membership, or before the convention was in force (Art. 22)."""
 

@@ -38,7 +38,7 @@ _NAMES = select(*roster_particulars.c["member_id", "legal_name_zh", "legal_name_
 _IDENTIFIERS = select(*unit_identifiers.c["member_id", "identifier"]).where(
     unit_identifiers.c.member_id == any_(bindparam("ids", type_=ARRAY(String)))
 )
-_VERSIONS = select(*convention_versions.c["number", "in_force_on", "changed"]).order_by(
+_VERSIONS = select(*convention_versions.c["number", "in_force_on", "changed", "repealed"]).order_by(
     convention_versions.c.number
 )
 
@@ -78,15 +78,14 @@ async def convention_in_versions(work: Work) -> Sequence[Version]:
 
 
 async def keep_version(work: Work, version: Version) -> None:
-    """Store a version of the convention. Storing it again changes nothing."""
-    await work.save(
-        convention_versions,
-        {
-            "number": version.number,
-            "in_force_on": version.in_force_on,
-            "changed": list(version.changed),
-        },
-    )
+    """Store a version of the convention. Storing it again changes nothing, and no repeal is forgotten."""
+    row = {
+        "number": version.number,
+        "in_force_on": version.in_force_on,
+        "changed": list(version.changed),
+    }
+    repeals = {"repealed": list(version.repealed)} if version.repealed else {}
+    await work.save(convention_versions, row | repeals)
 
 
 _question, _answer = docket_entries.alias("question"), matters.alias("answer")

@@ -221,6 +221,7 @@ convention_versions = Table(
     Column("number", Integer, primary_key=True, autoincrement=False),
     Column("in_force_on", Date, nullable=False),
     Column("changed", ARRAY(String(40)), nullable=False),
+    Column("repealed", ARRAY(String(40)), nullable=False, server_default="{}"),
 )
 
 oversight_reports = Table(

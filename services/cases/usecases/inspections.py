@@ -5,6 +5,7 @@ from datetime import date
 from typing import Any
 
 from services.cases.domain.acts import Question, Said
+from services.cases.domain.allegation import check_not_repealed
 from services.cases.domain.errors import (
     DoneBefore,
     LastDayOver,
@@ -22,6 +23,7 @@ from services.cases.domain.lifecycle import (
 from services.cases.domain.matter import Matter
 from services.cases.store.matters import has_assessment, lock_matter
 from services.cases.store.members import (
+    convention_in_versions,
     members_among,
     members_without_answer,
     units_without_answer,
@@ -41,13 +43,16 @@ ALL_MEMBERS = "role representative"
 async def open_inspection(work: Work, actor: Actor, content: Content[Question]) -> Matter:
     """Open an inspection of all members, a sector, or named members. The present register determines which units are asked.
 
-    Its last day is by default the end of the rulebook's term. Raises LastDayOver, and NotMembers.
+    Its last day is by default the end of the rulebook's term. Raises LastDayOver, NotMembers and ProvisionRepealed.
     """
     asked = content.said
     named = asked.audience.members or ()
     members = await members_among(work, named)
     if unknown := [f"/audience/members/{i}" for i, m in enumerate(named) if m not in members]:
         raise NotMembers(pointers=unknown)
+    versions = await convention_in_versions(work)
+    for provision in asked.provisions:
+        check_not_repealed(provision, versions, work.today)
     known = await lock_roster(work)
     rulebook = await rulebook_in_force(work)
     rulebook.check_sectors([asked.audience.sector] if asked.audience.sector else [])

@@ -21,6 +21,7 @@ from services.notifications.domain.notice import (
     AudienceKind,
     NoticeCategory,
 )
+from shared.contracts.amendments import ConventionDescribed
 from shared.contracts.base import Classification, Event
 from shared.contracts.catalog import CATALOG
 from shared.kernel.actor import Role
@@ -130,10 +131,18 @@ class Background:
     """What notices say besides the fields of their event.
 
     ``rulebook``: for the articles on which the organ acts. ``ballot``: the title of the proposal on which members vote.
+    ``version``: what the version of the convention changes that the notice is about.
     """
 
     rulebook: Rulebook = REFERENCE_RULEBOOK
     ballot: Text | None = None
+    version: ConventionDescribed | None = None
+
+    def changes(self, language: Language, zone: ZoneInfo) -> str:
+        """One line for each change, each after a line break. Version 1 changes nothing."""
+        if self.version is None or self.version.version == 1:
+            return ""
+        return "\n" + compiled("{{ it | changes }}", language, zone).render(it=self.version)
 
 
 NO_BACKGROUND = Background()
@@ -148,10 +157,12 @@ def announcement_of(
     """Render the notice about ``event``, with times in ``zone``. ``own``: the operator's words instead of the built-in ones."""
     template = TEMPLATES[event.type]
     words = own or template.words
+    changes = {"zh": background.changes("zh", zone), "en": background.changes("en", zone)}
 
     def rendered(source: str, language: Language = "zh") -> str:
         ballot = background.ballot and background.ballot.in_language(language)
         fields = {**dict(event), "ballot": ballot, RULEBOOK: background.rulebook}
+        fields["what_changed"] = changes[language]
         return compiled(source, language, zone).render(fields).strip()
 
     letter, number = rendered(template.number), getattr(event, "number", None)
