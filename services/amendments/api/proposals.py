@@ -240,6 +240,8 @@ async def cast_vote(
 ) -> ReceiptOut:
     """You vote for your unit. You can change the vote until the ballot closes, and only the last vote counts (Art. 27).
 
+    To abstain has the effect of a vote against. After the close, all votes of each unit are in the public record.
+
     The response is the receipt of the stored vote. A repeated vote with the same choice returns the same receipt.
     """
     receipt = await commits.submit(votes.take_votes, proposal_id, Cast(actor, body.choice))
