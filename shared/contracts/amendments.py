@@ -360,8 +360,9 @@ class ProposalEnded(
 ):
     """A proposal ended without changing the convention.
 
-    ``outcome`` is ``lapsed`` if the proposal did not get enough supporters in time, ``withdrawn`` if the organ withdrew it,
-    and ``overtaken`` if a newer version of the convention changed the same provision or rule.
+    ``outcome`` is ``lapsed`` if the proposal did not get enough supporters in time, ``withdrawn`` if the organ withdrew it
+    or its last supporter gave it up, and ``overtaken`` if a newer version of the convention changed the same provision or
+    rule.
     """
 
     outcome: Literal["lapsed", "withdrawn", "overtaken"]

@@ -187,7 +187,7 @@ async def support_proposal(proposal_id: ProposalId, desk: CurrentDesk) -> Propos
 
 @router.delete("/{proposal_id}/supports", UNITS, summary="Take back your support", tags=[PROPOSING])
 async def retract_support(proposal_id: ProposalId, desk: CurrentDesk) -> ProposalOut:
-    """Possible until the ballot is called."""
+    """Possible until the ballot is called. If no supporter is left, the proposal is `withdrawn` for good."""
     await proposals.retract_support(desk.work, proposal_id, desk.actor)
     return await desk.proposal(proposal_id)
 

@@ -12,7 +12,8 @@ class ProposalStatus(StrEnum):
 
     ``gathering``: a member's proposal waits for enough supporters. ``notice``: the ballot is announced, but not open yet.
     ``open``: members vote. ``closed``: the votes are being counted, which takes about a second. ``lapsed``: the proposal did
-    not get enough supporters in time. ``overtaken``: a later version of the convention changed the same provision or rule.
+    not get enough supporters in time. ``withdrawn``: by the organ, or because the last supporter of a member's proposal took
+    back its support. ``overtaken``: a later version of the convention changed the same provision or rule.
     """
 
     GATHERING = "gathering"
@@ -32,6 +33,7 @@ class ProposalAction(StrEnum):
 
     SUPPORT = "support"
     SUPPORT_RETRACTION = "support-retraction"
+    ABANDONMENT = "abandonment"
     CALL = "call"
     LAPSE = "lapse"
     WITHDRAWAL = "withdrawal"
@@ -52,6 +54,7 @@ PROPOSAL = Lifecycle("proposal", _S.GATHERING,
     # action                 from                       to            by
     (_A.SUPPORT,            "gathering",                "",           "member"),
     (_A.SUPPORT_RETRACTION, "gathering",                "",           "supporter"),
+    (_A.ABANDONMENT,        "gathering",                "withdrawn",  ""),
     (_A.CALL,               "gathering",                "notice",     ""),
     (_A.LAPSE,              "gathering",                "lapsed",     ""),
     (_A.WITHDRAWAL,         "notice",                   "withdrawn",  "proposer"),

@@ -79,11 +79,17 @@ async def _support(work: Work, proposal: Proposal, actor: Actor) -> Proposal:
 
 
 async def retract_support(work: Work, proposal_id: str, actor: Actor) -> Proposal:
-    """Take back the support of the caller's unit. Raises NotAllowedNow once the ballot is called, and NotSupporting."""
+    """Take back the support of the caller's unit. If it was the last one, the proposal ends.
+
+    Raises NotAllowedNow once the ballot is called, and NotSupporting.
+    """
     proposal = await proposals.lock_proposal(work, proposal_id)
     PROPOSAL.after(proposal.status_at(work.now), ProposalAction.SUPPORT_RETRACTION)
     if not await proposals.remove_support(work, proposal_id, member_of(actor)):
         raise NotSupporting
+    supporters, _ = await proposals.count_supporters(work, proposal_id)
+    if not supporters and (await watermark(work)).is_whole:
+        await end_proposal(work, proposal, ProposalAction.ABANDONMENT)
     return proposal
 
 
