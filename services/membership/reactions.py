@@ -3,8 +3,10 @@
 from services.membership.domain.particulars import Particulars
 from services.membership.domain.period import Annulment, AnnulmentOutcome, Cancellation
 from services.membership.store.bulletins import keep_checkpoint
+from services.membership.store.convention import keep_version
 from services.membership.usecases import endings, members, rolls
 from shared.contracts.amendments import (
+    ConventionDescribed,
     ConventionFounded,
     RollRequested,
     RulebookInForce,
@@ -66,6 +68,11 @@ async def when_convention_founded_enter_initiating_units(
         )
 
 
+async def when_convention_described_keep_version(work: Work, event: ConventionDescribed) -> None:
+    """An accession records the wording that the unit signs (Art. 26)."""
+    await keep_version(work, event.version, event.in_force_on, event.text_digest)
+
+
 async def when_log_signed_keep_checkpoint(work: Work, event: LogSigned) -> None:
     """The next bulletin has the newest checkpoint of the public log."""
     await keep_checkpoint(work, event.checkpoint)
@@ -77,5 +84,6 @@ REACTIONS: Reactions = {
     CancellationDecided: [each(when_cancellation_decided_end_membership)],
     MeasureAnnulled: [each(when_measure_annulled_restore_membership)],
     RollRequested: [each(when_roll_requested_certify_it)],
+    ConventionDescribed: [each(when_convention_described_keep_version)],
     ConventionFounded: [each(when_convention_founded_enter_initiating_units)],
 }

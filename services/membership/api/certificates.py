@@ -8,6 +8,7 @@ from pydantic import Field
 
 from services.membership.api.desk import CurrentDesk
 from services.membership.api.routing import OWN_OR_REGISTRAR, MemberId
+from services.membership.api.schemas.applications import SignedTextOut
 from services.membership.store import certificates as store
 from services.membership.usecases import certificates as usecases
 from shared.http.router import id_path, new_router
@@ -39,6 +40,7 @@ class CertificateOut(View):
             "object": "certificate",
             "url": f"{URL}/members/{MEMBER_ID}/certificates/{_ID}",
             "issued_at": LONG_AGO,
+            "signed_text": None,
             "original": json.dumps(_CERTIFIED, ensure_ascii=False, separators=(",", ":")),
         }
     )
@@ -54,6 +56,10 @@ class CertificateOut(View):
     as_of: date
     register_version: int
     issued_at: datetime
+    signed_text: Annotated[
+        SignedTextOut | None,
+        Field(description="Null if it was not recorded. It is no part of `original`."),
+    ]
     original: Annotated[
         str,
         Field(
@@ -78,6 +84,7 @@ async def read_certificate(
     return CertificateOut(
         url=f"{desk.url}/v1/members/{member_id}/certificates/{certificate_id}",
         issued_at=row.issued_at,
+        signed_text=SignedTextOut.of(row.signed_text),
         original=row.original,
         **json.loads(row.original),
     )

@@ -11,6 +11,7 @@ from services.membership.api.schemas.applications import (
     ApplicationOut,
     EntrustedMandateOut,
     ParticularsOut,
+    SignedTextOut,
 )
 from services.membership.api.schemas.members import (
     AnnouncedEndingOut,
@@ -212,6 +213,7 @@ class MembershipDesk(Desk):
             decided_by=SubjectOut.of(application.decided_by)
             if is_registrar and application.decided_by
             else None,
+            signed_text=SignedTextOut.of(application.signed_text),
             review_overdue=is_open and today > application.review_due_on,
             review_basis=BasisOut.of(application.review_basis),
             former_membership=MembershipRecordOut(**self._record(former)) if former else None,

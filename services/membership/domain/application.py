@@ -24,6 +24,7 @@ from services.membership.domain.mandate import Appointment, MandateKind, check_t
 from services.membership.domain.mandate_errors import HandledByRepresentative
 from services.membership.domain.member import Member
 from services.membership.domain.particulars import Particulars
+from services.membership.domain.signed_text import SignedText
 from shared.kernel.actor import Scope, Subject
 from shared.kernel.rulebook import Basis, Rulebook
 from shared.kernel.terms import civil_day
@@ -125,6 +126,7 @@ class Application:
     decided_by: Subject | None = None
     signed_at: datetime | None = None
     signed_by: Subject | None = None
+    signed_text: SignedText | None = None
     retracted_at: datetime | None = None
     signature_due_on: date | None = None
     closed_because: ClosingReason | None = None

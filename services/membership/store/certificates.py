@@ -6,6 +6,7 @@ from sqlalchemy import Row, bindparam, select
 
 from services.membership.domain.certificate import Certificate
 from services.membership.domain.member import Member
+from services.membership.domain.signed_text import SignedText
 from services.membership.store.members import RECORD
 from services.membership.store.results import found
 from services.membership.store.tables import certificates, members, register_head
@@ -27,10 +28,12 @@ async def read_member(reading: Reading, member_id: str) -> tuple[Member, int]:
     return from_row(Member, row), row.register_version
 
 
-async def add_certificate(work: Work, certificate: Certificate, original: str) -> None:
-    """Save a certificate as its original."""
+async def add_certificate(
+    work: Work, certificate: Certificate, original: str, signed: SignedText | None
+) -> None:
+    """Save a certificate as its original. ``signed`` stays outside: the first releases cannot read an original with more fields."""
     row = {"id": certificate.id, "member_id": certificate.member_id, "original": original}
-    await work.add(certificates, {**row, "issued_at": work.now})
+    await work.add(certificates, {**row, "issued_at": work.now, "signed_text": signed})
 
 
 async def get_certificate(reading: Reading, member_id: str, certificate_id: str) -> Row[Any]:

@@ -40,6 +40,7 @@ from services.membership.domain.period import (
     Objection,
     Reversal,
 )
+from services.membership.domain.signed_text import SignedText
 from shared.db.base import EnumText, IdText, Instant, SubjectText, ValueJson, new_metadata
 from shared.db.searching import searched
 from shared.kernel.actor import Subject
@@ -76,6 +77,7 @@ applications = Table(
     Column("decided_by", SubjectText),
     Column("signed_at", Instant),
     Column("signed_by", SubjectText),
+    Column("signed_text", ValueJson(SignedText)),
     Column("retracted_at", Instant),
     Column("signature_due_on", Date),
     Column("closed_because", EnumText(ClosingReason)),
@@ -286,7 +288,16 @@ certificates = Table(
     Column("member_id", IdText, ForeignKey("members.id"), nullable=False, index=True),
     Column("original", Text, nullable=False),
     Column("issued_at", Instant, nullable=False),
+    Column("signed_text", ValueJson(SignedText)),
     info={"only_changes": ()},
+)
+
+convention_versions = Table(
+    "convention_versions",
+    metadata,
+    Column("number", Integer, primary_key=True, autoincrement=False),
+    Column("in_force_on", Date, nullable=False),
+    Column("text_digest", String(64), nullable=False),
 )
 
 bulletins = Table(

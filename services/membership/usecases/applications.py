@@ -20,6 +20,7 @@ from services.membership.domain.namesakes import check_no_namesake
 from services.membership.domain.particulars import Particulars
 from services.membership.domain.period import AccessionBasis
 from services.membership.store import applications, documents, members
+from services.membership.store.convention import find_text_to_sign
 from services.membership.usecases.application_news import tell_applicant, tell_registrars
 from services.membership.usecases.namesakes import namesakes_of
 from services.membership.usecases.register import close_applications, lock_register
@@ -222,6 +223,7 @@ async def sign_instrument(
     register = await lock_register(work)
     application = await _locked_application(work, application_id, signatory, expected)
     accession = application.sign(subject_of(signatory), work.now, new_id("mem"))
+    application.signed_text = await find_text_to_sign(work)
     member = await members.lock_entity(work, application.identifier) or Member(
         accession.member_id, application.identifier
     )

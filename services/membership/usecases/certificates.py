@@ -1,7 +1,9 @@
 """Certificates of membership."""
 
 from services.membership.domain.certificate import Certificate, digest_of
+from services.membership.domain.signed_text import last_accession
 from services.membership.store import certificates
+from services.membership.store.convention import find_signed_text
 from shared.contracts.membership import CertificateIssued
 from shared.db.work import Work
 from shared.kernel.ids import new_id
@@ -12,7 +14,8 @@ async def issue_certificate(work: Work, member_id: str) -> str:
     member, version = await certificates.read_member(work, member_id)
     certificate = Certificate.of(new_id("crt"), member, version, work.now, work.today)
     original = certificate.original
-    await certificates.add_certificate(work, certificate, original)
+    signed = await find_signed_text(work, last_accession(member.periods))
+    await certificates.add_certificate(work, certificate, original, signed)
     await work.announce(
         CertificateIssued(
             certificate_id=certificate.id, member_id=member_id, digest=digest_of(original)
