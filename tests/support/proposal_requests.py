@@ -32,10 +32,10 @@ async def a_draft(world: World) -> Json:
     }
 
 
-async def proposed(world: World) -> Json:
-    """A proposal by the organ, submitted by another secretary."""
+async def proposed(world: World, **parts: Any) -> Json:
+    """A proposal by the organ, submitted by another secretary. ``parts`` replace those of its draft."""
     colleague = world.caller("colleague", Role.SECRETARY)
-    made: Json = await colleague.post("/v1/proposals", await a_draft(world), expect=201)
+    made: Json = await colleague.post("/v1/proposals", await a_draft(world) | parts, expect=201)
     return made
 
 
@@ -47,15 +47,15 @@ async def gathering(world: World) -> Json:
     return made
 
 
-async def opened(world: World) -> Json:
+async def opened(world: World, **parts: Any) -> Json:
     """A proposal whose ballot is open."""
     await world.roster()
-    return await _next_stage(world, await proposed(world))
+    return await _next_stage(world, await proposed(world, **parts))
 
 
-async def decided(world: World) -> Json:
+async def decided(world: World, **parts: Any) -> Json:
     """An adopted proposal. The units ``own`` and ``other`` have voted."""
-    ballot = await opened(world)
+    ballot = await opened(world, **parts)
     for who, choice in ((Who.FULL, "for"), (Who.OTHER, "abstain")):
         await world.as_(who).ask("PUT", f"{path_of(ballot)}/vote", {"choice": choice}, expect=200)
     return await _next_stage(world, ballot)
