@@ -68,8 +68,9 @@ async def list_deliveries(
     "/deliveries/{delivery_id}/redelivery", status_code=202, summary="Send a webhook again"
 )
 async def redeliver(delivery_id: DeliveryId, desk: CurrentDesk) -> DeliveryOut:
-    """It has the same `webhook-id` as before. The response is 404 for a webhook that is still pending."""
-    await recovery.deliver_again(desk.work, delivery_id, desk.own_member)
+    """It has the same `webhook-id` as before. A webhook that waits for its next attempt is sent now, unless it is an ownership check."""
+    (row, *_) = await log.get_attempts(desk.work, delivery_id, desk.own_member)
+    await recovery.deliver_again(desk.work, delivery_id, row.endpoint_id)
     (row, *_) = await log.get_attempts(desk.work, delivery_id, desk.own_member)
     return DeliveryOut.of(row, desk.url)
 

@@ -147,7 +147,7 @@ async def send_test_event(
 async def recover_endpoint(
     endpoint_id: EndpointId, body: RecoverEndpoint, expected: IfMatch, desk: CurrentDesk
 ) -> EndpointOut:
-    """Also those from when the endpoint was disabled, if they match its filters. They have the same `webhook-id` as before.
+    """Also those that wait for their next attempt, and those from when the endpoint was disabled, if they match its filters. They have the same `webhook-id` as before.
 
     `is_recovering` is true until all of them are in the delivery log. Messages are kept as long as the delivery log, whose period the operator sets (90 days by default).
     """

@@ -167,6 +167,6 @@ DELIVERY = Lifecycle("delivery", DeliveryStatus.PENDING,
     (_D.DELIVERY,   "pending",          "delivered", ""),
     (_D.RETRY,      "pending",          "",          ""),
     (_D.FAILURE,    "pending",          "failed",    ""),
-    (_D.REDELIVERY, "delivered failed", "pending",   "owner"),
+    (_D.REDELIVERY, "pending delivered failed", "pending", "owner"),
 )
 # fmt: on

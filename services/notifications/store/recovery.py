@@ -1,17 +1,18 @@
 """Delivers webhooks again, and finds the messages that a member was sent or would have been sent."""
 
+from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
 from sqlalchemy import bindparam, or_, select, text, update
 
 from services.notifications.domain.endpoint import filters_matching
+from services.notifications.domain.message import VERIFICATION_REQUESTED
 from services.notifications.store.audiences import was_addressed
 from services.notifications.store.messages import CHUNK, make_due
 from services.notifications.store.tables import notices, webhook_endpoints, webhook_messages
 from shared.db.base import IdText
 from shared.db.work import Work
-from shared.kernel.errors import NotFound
 from shared.kernel.ids import least_id, new_id
 
 _MEMBER: Any = bindparam("member_id", type_=IdText)
@@ -60,20 +61,25 @@ _DELIVER_AGAIN = text(
         SELECT * FROM unnest(CAST(:messages AS text[]), CAST(:ids AS text[])) AS w (message_id, id)
     ), again AS (
         {_AGAIN} FROM wanted WHERE d.endpoint_id = :endpoint_id AND d.message_id = wanted.message_id
-          AND d.status <> 'pending'
     )
     INSERT INTO webhook_deliveries (id, endpoint_id, message_id, status, created_at, next_attempt_at)
     SELECT wanted.id, :endpoint_id, message_id, 'pending', procedure_now(), clock_timestamp() FROM wanted
     ON CONFLICT (message_id, endpoint_id) DO NOTHING
     """  # noqa: S608 - only constants are inserted
 )
-_ONE_AGAIN = text(
+_IS_CHECK = (
+    f"(SELECT type FROM webhook_messages WHERE id = d.message_id) = '{VERIFICATION_REQUESTED}'"  # noqa: S608 - a constant
+)
+_ONE_AGAIN = text(f"{_AGAIN} WHERE d.id = :id AND NOT (d.status = 'pending' AND {_IS_CHECK})")
+"""An ownership check that waits keeps its pauses, because its URL may belong to a stranger."""
+
+_WAITING_AGAIN = text(
     f"""
-    {_AGAIN} FROM webhook_endpoints AS e
-    WHERE d.id = :id AND e.id = d.endpoint_id AND e.member_id = :member_id AND d.status <> 'pending'
-    RETURNING d.endpoint_id
+    {_AGAIN} WHERE d.endpoint_id = ANY (:endpoints) AND d.status = 'pending' AND d.failures > 0
+      AND NOT {_IS_CHECK}
     """
 )
+_END_HOLD = text("UPDATE webhook_queues SET held_until = NULL WHERE endpoint_id = :endpoint_id")
 
 
 async def newest_complete(work: Any) -> str:
@@ -82,11 +88,24 @@ async def newest_complete(work: Any) -> str:
     return least_id("whm", since)
 
 
-async def deliver_again(work: Work, delivery_id: str, member_id: str) -> None:
-    """Send a delivery that has succeeded or failed once more. Raises NotFound if the member has none with this id."""
-    endpoint_id = await work.value(_ONE_AGAIN, id=delivery_id, member_id=member_id)
-    if endpoint_id is None:
-        raise NotFound
+async def deliver_again(work: Work, delivery_id: str, endpoint_id: str) -> None:
+    """Send a delivery now, whether it has succeeded, has failed or waits for its next attempt."""
+    await _release_hold(work, endpoint_id)
+    await work.run(_ONE_AGAIN, id=delivery_id)
+
+
+async def end_pauses(work: Work, endpoint_ids: Sequence[str]) -> None:
+    """Let the deliveries that wait after a failure leave as soon as their endpoints are active."""
+    await make_due(work, endpoint_ids)
+    await work.run(_WAITING_AGAIN, endpoints=endpoint_ids)
+
+
+async def _release_hold(work: Work, endpoint_id: str) -> None:
+    """Let an endpoint have requests now: the word of its owner is newer than the ``Retry-After`` of its receiver.
+
+    Call it before deliveries are changed, because the delivery worker also locks the queue first.
+    """
+    await work.run(_END_HOLD, endpoint_id=endpoint_id)
     await make_due(work, [endpoint_id])
 
 
@@ -108,13 +127,13 @@ async def recover_endpoints(work: Work) -> int:
         or not set(endpoint.event_types).isdisjoint(filters_matching(row.type))
     ]
     if wanted:
+        await _release_hold(work, endpoint.id)
         await work.run(
             _DELIVER_AGAIN,
             endpoint_id=endpoint.id,
             messages=wanted,
             ids=[new_id("dlv") for _ in wanted],
         )
-        await make_due(work, [endpoint.id])
     is_over = len(rows) < CHUNK
     await work.run(_NOTE_PROGRESS, endpoint_id=endpoint.id, last=None if is_over else rows[-1].id)
     return max(1, len(wanted))

@@ -19,7 +19,7 @@ from services.notifications.domain.message import test_event, verification
 from services.notifications.domain.signing import SECRET_BYTES, shown_secret, webhook_id
 from services.notifications.domain.target import TargetRules, parse_target, robot_at
 from services.notifications.sealing import Keyring
-from services.notifications.store import endpoints, messages
+from services.notifications.store import endpoints, messages, recovery
 from services.notifications.store.log import get_attempts
 from services.notifications.wording.templates import EVENT_TYPES, SUBSCRIBABLE
 from shared.db.wakeups import Topic
@@ -160,7 +160,7 @@ async def _send_mail_again(work: Work, *addresses: Endpoint) -> None:
         address.enable(_new_challenge(), work.now)
         await endpoints.save_endpoint(work, address)
     await endpoints.forget_failures(work, *addresses)
-    await messages.make_due(work, [address.id for address in addresses])
+    await recovery.end_pauses(work, [address.id for address in addresses])
 
 
 async def rotate_secret(
@@ -240,6 +240,7 @@ async def _send_check(work: Work, endpoint: Endpoint) -> None:
         new_id("whm"), endpoint.member_id, endpoint.id, str(endpoint.challenge), work.now
     )
     await messages.add_messages(work, check)
+    await recovery.end_pauses(work, [endpoint.id])
 
 
 def _new_challenge(*, is_typed: bool = False) -> str:

@@ -31,7 +31,7 @@ _DELIVERY: dict[str, JsonValue] = {
     "object": "webhook_delivery",
     "url": f"{URL}/deliveries/{DELIVERY_ID}",
     "status": "pending",
-    "allowed_actions": [],
+    "allowed_actions": ["redelivery"],
     "endpoint_id": ENDPOINT_ID,
     "webhook_id": WEBHOOK_ID,
     "type": "notifications.circular.issued.v1",

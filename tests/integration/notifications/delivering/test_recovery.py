@@ -3,6 +3,8 @@
 import json
 from datetime import timedelta
 
+import pytest
+
 from services.notifications.store.queries import GAUGES
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivering.owners import (
@@ -13,11 +15,17 @@ from tests.integration.notifications.delivering.owners import (
     path_of,
     said,
 )
+from tests.support.eventually import eventually
+from tests.support.receiving import Reply
 
 DISABLED = "notifications.endpoint.disabled.v1"
 FAILING_SINCE = """
 UPDATE webhook_queues SET failing_since = clock_timestamp() - CAST(:since AS interval) RETURNING endpoint_id
 """
+AFTER_A_WEEKEND = (
+    "UPDATE webhook_deliveries SET failures = 8, next_attempt_at = now() + interval '1 day' WHERE status = 'pending'",
+    "UPDATE webhook_queues SET due_at = now() + interval '1 day', held_until = now() + interval '1 day'",
+)
 
 
 async def test_a_webhook_is_sent_again_with_the_same_id(office: Office) -> None:
@@ -70,6 +78,46 @@ async def test_webhooks_from_the_time_when_an_endpoint_was_disabled_can_be_fetch
         assert len(owners.requests()) == before
         unknown = {"since": f"{last[:-4]}0000"}
         await owners.of(unit).post(f"{path_of(made)}/recovery", unknown, expect=404)
+
+
+@pytest.mark.parametrize("way", ["recovery", "redelivery", "new address"])
+async def test_webhooks_that_wait_after_a_weekend_are_sent_now(office: Office, way: str) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made, owner = await owners.endpoint(unit), owners.of(unit)
+        since = await office.scalar("SELECT clock_timestamp()") - timedelta(seconds=1)
+        owners.receiver.behave = answering(503)
+        await office.issue()
+        await owners.idle()
+        for statement in AFTER_A_WEEKEND:
+            await office.execute(statement)
+        owners.receiver.behave = as_json
+        (waiting,) = await owners.log(unit, made, "?status=pending")
+        if way == "recovery":
+            await owner.post(f"{path_of(made)}/recovery", {"since": since.isoformat()}, expect=202)
+        elif way == "redelivery":
+            await owner.post(f"{path_of(waiting)}/redelivery", expect=202)
+        else:
+            body = {"target_url": owners.receiver.url("other")}
+            await owner.ask("PATCH", path_of(made), body, headers={"If-Match": "*"}, expect=200)
+
+        async def has_arrived() -> bool:
+            return bool((await owner.get(path_of(waiting)))["status"] == "delivered")
+
+        await eventually(has_arrived)
+        assert len((await owner.get(path_of(waiting)))["attempts"]) == 2
+
+
+async def test_an_ownership_check_that_waits_cannot_be_hurried(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office, lambda _: Reply(500)) as owners:
+        made = await owners.register(unit)
+        await owners.idle()
+        await office.execute(AFTER_A_WEEKEND[0])
+        (check,) = await owners.log(unit, made)
+        await owners.of(unit).post(f"{path_of(check)}/redelivery", expect=202)
+        await owners.idle()
+        assert len(owners.checks()) == 1
 
 
 async def test_events_can_be_read_in_order_without_an_endpoint(office: Office) -> None:
