@@ -4,6 +4,7 @@ from dataclasses import dataclass
 from enum import IntEnum, StrEnum
 
 from shared.kernel.errors import NotFound
+from shared.kernel.mail import is_mail_address
 
 
 class Role(StrEnum):
@@ -82,6 +83,11 @@ class Issuer:
             issuer = self.known_as
         is_address = self.names_addresses and issuer == self.known_as
         return Subject(issuer, sub.lower() if is_address else sub)
+
+    def address_of(self, subject: Subject) -> str | None:
+        """The e-mail address with which ``subject`` signs in here. None if it has none."""
+        is_known = self.names_addresses and subject.issuer == self.known_as
+        return subject.sub if is_known and is_mail_address(subject.sub) else None
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,6 +1,4 @@
-"""The tables of e-mail to people: to those who got a mandate, to those who act for no member, to officers, and to addresses
-that do not exist.
-"""
+"""The tables of e-mail: letters to people, the addresses of officers, and contact addresses that do not exist."""
 
 from sqlalchemy import ARRAY, JSON, Column, ForeignKey, Index, Integer, String, Table, Text
 
@@ -17,6 +15,8 @@ mandate_emails = Table(
     comment="The e-mail to a person who got a mandate. due_at: the next attempt, null if there is none."
     " refusal: why the latest attempt failed.",
 )
+"""The queue of earlier releases. What they leave in it becomes letters."""
+
 Index(
     "ix_mandate_emails_due_at",
     mandate_emails.c.due_at,
@@ -33,11 +33,17 @@ letters = Table(
     Column("attempts", Integer, nullable=False, server_default="0"),
     Column("due_at", Instant),
     Column("refusal", Text),
-    Column("settled_at", Instant),
-    comment="E-mail to people who act for no member yet, by the event that it is about. texts: title and body in each"
-    " language. due_at: the next attempt, null if there is none. refusal: why the latest attempt failed.",
+    Column("settled_at", Instant, index=True),
+    Column("representative_id", IdText),
+    Column("member_id", IdText),
+    Column("notice_id", IdText),
+    Column("officer", SubjectText),
+    comment="E-mail to people. texts: title and body in each language. due_at: the next attempt, null if there is none."
+    " refusal: why the latest attempt failed. representative_id, member_id, officer: in which capacity the person gets it."
+    " notice_id: the notice that it contains; texts then has only the titles.",
 )
 Index("ix_letters_due_at", letters.c.due_at, postgresql_where=letters.c.due_at.is_not(None))
+Index("ix_letters_member_notice", letters.c.member_id, letters.c.notice_id)
 
 officer_emails = Table(
     "officer_emails",

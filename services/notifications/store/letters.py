@@ -1,4 +1,4 @@
-"""E-mail to people who act for no member yet."""
+"""The letter box: the one queue of e-mail to people."""
 
 from collections.abc import Iterable, Sequence
 from datetime import datetime, timedelta
@@ -11,16 +11,17 @@ from sqlalchemy import (
     bindparam,
     case,
     delete,
+    exists,
     func,
     literal,
+    null,
     select,
-    text,
     update,
 )
 
 from services.notifications.domain.endpoint import MAILTO
 from services.notifications.domain.lifecycle import EndpointStatus
-from services.notifications.store.email_tables import letters
+from services.notifications.store.email_tables import letters, mandate_emails
 from services.notifications.store.tables import webhook_endpoints
 from shared.db.base import Instant
 from shared.db.roster import roster_mandates, roster_particulars
@@ -35,15 +36,25 @@ ENDED = "end_"
 LEASE = timedelta(minutes=5)
 """Longer than an attempt. If its process dies, another one tries again after this time."""
 
+AHEAD = timedelta(days=1)
+"""An urgent letter counts as due for this long, so that it passes the thousands about a circular."""
+
 _HAS = select(letters.c.id).where(letters.c.id == bindparam("id"))
-_TAKE = text(
-    """
-    UPDATE letters SET attempts = attempts + 1, due_at = :now + CAST(:lease AS interval)
-    WHERE id = (
-        SELECT id FROM letters WHERE due_at <= :now ORDER BY due_at, id LIMIT 1 FOR UPDATE SKIP LOCKED)
-    RETURNING id, attempts, address, texts, link
-    """
-).bindparams(bindparam("now", type_=Instant))
+_next = (
+    select(letters.c.id)
+    .where(letters.c.due_at <= NOW)
+    .order_by(letters.c.due_at, letters.c.id)
+    .limit(1)
+    .with_for_update(skip_locked=True)
+    .correlate(None)
+    .scalar_subquery()
+)
+_TAKE = (
+    update(letters)
+    .where(letters.c.id == _next)
+    .values(attempts=letters.c.attempts + 1, due_at=bindparam("until", type_=Instant))
+    .returning(letters)
+)
 _CONTACTS = (
     select(
         *webhook_endpoints.c["member_id", "url"],
@@ -77,7 +88,7 @@ _SETTLE = (
     )
 )
 _SENT_TO = (
-    select(letters.c.id, letters.c.link)
+    select(letters)
     .where(
         func.lower(letters.c.address) == bindparam("address", type_=Text),
         letters.c.due_at.is_(None),
@@ -94,6 +105,31 @@ _DELETE = (
 _NEXT_DUE = select(func.min(letters.c.due_at)).where(
     letters.c.due_at > bindparam("now", type_=Instant)
 )
+_FORGET_ONE = delete(letters).where(letters.c.id == bindparam("id"))
+_FORGET_MORNINGS = delete(letters).where(
+    letters.c.due_at.is_not(None), letters.c.officer == bindparam("officer")
+)
+_HAS_FAILED = select(
+    exists().where(
+        letters.c.member_id == bindparam("member_id"),
+        letters.c.representative_id == bindparam("id"),
+        letters.c.due_at.is_(None),
+        letters.c.refusal.is_not(None),
+    )
+)
+
+_left = mandate_emails.c
+_HAS_ARRIVED = exists().where(roster_mandates.c.representative_id == _left.representative_id)
+_IS_LEFT_OVER = select(_left.representative_id).where(_left.representative_id == bindparam("id"))
+_TAKE_LEFT_OVER = (
+    update(mandate_emails)
+    .where(_left.due_at <= NOW, _HAS_ARRIVED)
+    .values(due_at=null())
+    .returning(_left.representative_id)
+)
+"""Takes only what is due, so nothing that a process of an earlier release has leased and may be sending."""
+
+_NEXT_LEFT_OVER = select(func.min(_left.due_at)).where(_left.due_at > NOW, _HAS_ARRIVED)
 
 
 async def contacts_of(work: Work, member_ids: Iterable[str]) -> Sequence[Any]:
@@ -102,12 +138,18 @@ async def contacts_of(work: Work, member_ids: Iterable[str]) -> Sequence[Any]:
 
 
 async def add_letter(
-    work: Work, id: str, address: str, texts: Sequence[tuple[str, str]], link: str, due_at: datetime
+    work: Work,
+    id: str,
+    address: str,
+    texts: Sequence[tuple[str, str]],
+    link: str,
+    due_at: datetime,
+    **whose: object,
 ) -> None:
-    """Write to ``address`` from ``due_at`` on, unless there is a letter with this ``id``."""
+    """Write to ``address`` from ``due_at`` on, unless there is a letter with this ``id``. ``whose``: further columns."""
     if await work.value(_HAS, id=id) is None:
         row = {"id": id, "address": address, "texts": texts, "link": link, "due_at": due_at}
-        await work.add(letters, row)
+        await work.add(letters, row | whose)
         work.wakes.add(Topic.TIMERS)
 
 
@@ -116,9 +158,40 @@ async def forget_ended_mandates(work: Work, member_id: str, subject: Subject) ->
     await work.run(_FORGET, member_id=member_id, subject=subject)
 
 
+async def forget(work: Work, id: str) -> None:
+    """Delete a letter that must not be sent."""
+    await work.run(_FORGET_ONE, id=id)
+
+
+async def forget_mornings(work: Work, officer: Subject) -> None:
+    """Delete the letters that still wait for an officer."""
+    await work.run(_FORGET_MORNINGS, officer=officer)
+
+
+async def has_failed(work: Work, member_id: str, representative_id: str) -> bool:
+    """True if a letter to the holder of this mandate was given up, or came back."""
+    return bool(await work.value(_HAS_FAILED, member_id=member_id, id=representative_id))
+
+
+async def is_left_over(work: Work, representative_id: str) -> bool:
+    """True if an earlier release has queued the e-mail about this mandate."""
+    return await work.value(_IS_LEFT_OVER, id=representative_id) is not None
+
+
+async def take_left_over(work: Work) -> list[str]:
+    """Take the e-mail that is due out of the queue of earlier releases. Returns the ids of its mandates."""
+    return [row.representative_id for row in await work.rows(_TAKE_LEFT_OVER)]
+
+
+async def next_left_over_at(work: Work) -> datetime | None:
+    """When the next e-mail in that queue is due. None if there is none."""
+    due_at: datetime | None = await work.value(_NEXT_LEFT_OVER)
+    return due_at
+
+
 async def take_letter(work: Work) -> Any:
     """Lease the letter that has been due longest. None if none is due."""
-    return await work.row(_TAKE, lease=LEASE)
+    return await work.row(_TAKE, until=work.now + LEASE)
 
 
 async def settle(work: Work, id: str, next_at: datetime | None, said: str | None) -> None:
@@ -127,7 +200,7 @@ async def settle(work: Work, id: str, next_at: datetime | None, said: str | None
 
 
 async def sent_to(work: Work, address: str) -> Sequence[Any]:
-    """The ids and links of the letters that a server took for ``address``, locked."""
+    """The letters that a server took for ``address``, locked."""
     return await work.rows(_SENT_TO, address=address.lower())
 
 

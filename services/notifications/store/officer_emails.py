@@ -1,19 +1,17 @@
 """Where officers hear in the morning that something waits for them. Each has one address."""
 
 import hashlib
-from datetime import datetime, timedelta
+from collections.abc import Sequence
+from datetime import datetime
 from typing import Any
 
-from sqlalchemy import Text, and_, any_, bindparam, cast, delete, exists, func, select, update
+from sqlalchemy import Text, and_, any_, bindparam, cast, delete, exists, func, null, select, update
 
 from services.notifications.store.email_tables import officer_emails
 from services.notifications.store.tables import notice_readings, notices
 from shared.db.base import Instant
 from shared.db.work import Reading, Work
 from shared.kernel.actor import Actor, Subject
-
-LEASE = timedelta(minutes=5)
-"""Longer than an attempt. If its process dies, another one tries again after this time."""
 
 _SUBJECT: Any = bindparam("subject", type_=officer_emails.c.subject.type)
 _OWN = select(officer_emails).where(officer_emails.c.subject == _SUBJECT)
@@ -33,29 +31,25 @@ _HAS_NEWS = exists().where(
         )
     ),
 )
-_next = (
-    select(officer_emails.c.subject)
+_DUE = (
+    select(*officer_emails.c["subject", "address"], _HAS_NEWS.label("has_news"))
     .where(officer_emails.c.due_at <= bindparam("now", type_=Instant))
-    .order_by(officer_emails.c.due_at)
-    .limit(1)
-    .with_for_update(skip_locked=True)
-    .scalar_subquery()
+    .with_for_update(of=officer_emails, skip_locked=True)
 )
-_TAKE = (
-    update(officer_emails)
-    .where(officer_emails.c.subject == _next)
-    .values(due_at=bindparam("until", type_=Instant))
-    .returning(*officer_emails.c["subject", "address"], _HAS_NEWS.label("has_news"))
-)
-_SETTLE = (
+_LOOKED = (
     update(officer_emails)
     .where(officer_emails.c.subject == _SUBJECT)
-    .values(
-        due_at=bindparam("next_at", type_=Instant),
-        refusal=bindparam("said", type_=officer_emails.c.refusal.type),
-    )
+    .values(due_at=bindparam("next_at", type_=Instant))
 )
-_TOLD = _SETTLE.values(told_at=bindparam("told_at", type_=Instant))
+_TOLD = _LOOKED.values(told_at=bindparam("told_at", type_=Instant))
+_IS_AT = and_(officer_emails.c.subject == _SUBJECT, officer_emails.c.address == bindparam("at"))
+_WRITES_TO = select(exists().where(_IS_AT))
+_REFUSED = (
+    update(officer_emails)
+    .where(_IS_AT)
+    .values(refusal=bindparam("said", type_=officer_emails.c.refusal.type))
+)
+_GONE = _REFUSED.values(due_at=null())
 
 
 async def address_of(reading: Reading, actor: Actor) -> Any:
@@ -93,16 +87,23 @@ async def end_address_with(work: Work, digest: str) -> None:
     await work.run(_END_ONE, digest=digest)
 
 
-async def take_address(work: Work) -> Any:
-    """Lease the address that has been due longest. ``has_news``: a notice has arrived that nobody has read. None if none is due."""
-    return await work.row(_TAKE, now=work.now, until=work.now + LEASE)
+async def lock_due(work: Work) -> Sequence[Any]:
+    """The addresses for which it is time, locked. ``has_news``: a notice has arrived that nobody has read."""
+    return await work.rows(_DUE)
 
 
-async def settle(work: Work, subject: Subject, next_at: datetime | None, said: str | None) -> None:
-    """Record when to look again, and why an e-mail failed."""
-    await work.run(_SETTLE, subject=subject, next_at=next_at, said=said)
+async def note_looked(work: Work, subject: Subject, next_at: datetime, *, told: bool) -> None:
+    """Record when to look again. ``told``: a letter tells the officer of all notices until now."""
+    await work.run(_TOLD if told else _LOOKED, subject=subject, next_at=next_at, told_at=work.now)
 
 
-async def note_told(work: Work, subject: Subject, at: datetime, next_at: datetime) -> None:
-    """Record that an officer knows of all notices until ``at``."""
-    await work.run(_TOLD, subject=subject, next_at=next_at, said=None, told_at=at)
+async def writes_to(work: Work, subject: Subject, address: str) -> bool:
+    """True if the officer still wants e-mail at this address."""
+    return bool(await work.value(_WRITES_TO, subject=subject, at=address))
+
+
+async def note_refusal(
+    work: Work, subject: Subject, address: str, said: str | None, *, is_gone: bool = False
+) -> None:
+    """Record why the latest e-mail failed, None if it did not. An address that ``is_gone`` gets no further one."""
+    await work.run(_GONE if is_gone else _REFUSED, subject=subject, at=address, said=said)

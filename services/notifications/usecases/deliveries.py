@@ -22,8 +22,7 @@ from services.notifications.domain.refusal import returned_by
 from services.notifications.sealing import Keyring
 from services.notifications.store import deliveries, endpoints
 from services.notifications.store.deliveries import AttemptResult, Report, Taken
-from services.notifications.usecases.letters import take_returned_letters
-from services.notifications.usecases.mandate_emails import take_returned_emails
+from services.notifications.usecases.letter_box import take_returned_letters
 from services.notifications.usecases.missing_contacts import note_missing
 from shared.contracts.notifications import EndpointDisabled
 from shared.db.wakeups import Topic
@@ -121,7 +120,6 @@ async def take_bounce(work: Work, report: bytes) -> None:
     said = {(endpoint.id, endpoint.url): returned[endpoint.url].words for endpoint in known}
     await endpoints.note_refusals(work, said, await endpoints.machine_now(work))
     await note_missing(work, {e.id: e.url for e in known if returned[e.url].is_missing})
-    await take_returned_emails(work, missing)
     await take_returned_letters(work, missing)
 
 

@@ -12,11 +12,12 @@ from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from services.notifications.store.endpoints import machine_now
 from services.notifications.usecases.inbox import give_notice_of_announcement
-from services.notifications.usecases.mandate_emails import NEWS
+from services.notifications.usecases.mandate_letters import NEWS
 from services.notifications.wording.templates import announcement_of
 from shared.contracts.cases import WorkWaits
 from shared.contracts.membership import MandateKind
 from shared.contracts.notifications import RepresentativeUnreachable
+from shared.db.migrations import downgrade, upgrade
 from shared.db.roster_changes import start_over
 from shared.kernel.actor import Role, Scope, Subject
 from shared.kernel.ids import new_id
@@ -56,7 +57,7 @@ async def send(office: Office) -> int:
     """Hear of all changes of the register, again if need be, and send what is due."""
     changes = office.register.announced(office.register.changes)
     await hear(office.database, office.service.reactions, changes)
-    return await office.run_timer("send_mandate_emails")
+    return await office.run_timer("send_letters")
 
 
 async def test_who_is_appointed_by_address_gets_one_email(office: Office, box: Mailbox) -> None:
@@ -111,7 +112,7 @@ async def test_an_email_is_tried_again_unless_the_address_does_not_exist(
     assert await send(office) == 2
     box.refusals.clear()
     await office.advance(timedelta(minutes=1))
-    assert await office.run_timer("send_mandate_emails") == 1
+    assert await office.run_timer("send_letters") == 1
     assert [email["To"] for email in box.received] == ["full@unit.example"]
     assert await failures(office) == 1
 
@@ -122,9 +123,9 @@ async def test_the_registrars_hear_of_an_address_that_was_refused_for_three_days
     box.refusals["a@unit.example"] = "550 User not found"
     office.register.appoint(office.register.accede(), named("a@unit.example"))
     assert (await send(office), await failures(office)) == (1, 0)
-    await office.scalar("UPDATE mandate_emails SET attempts = 9 RETURNING 1")
+    await office.scalar("UPDATE letters SET attempts = 9 RETURNING 1")
     await office.advance(timedelta(days=1))
-    assert (await office.run_timer("send_mandate_emails"), await failures(office)) == (1, 1)
+    assert (await office.run_timer("send_letters"), await failures(office)) == (1, 1)
 
 
 async def test_a_mail_server_that_hangs_on_them_delays_no_notice(
@@ -180,6 +181,7 @@ async def emails_of_the_morning(office: Office, box: Mailbox, days: int) -> list
     await office.advance(half_past - now)
     for _ in range(2):
         await office.run_timer("write_to_officers")
+        await office.run_timer("send_letters")
     return [str(email["To"]) for email in box.received]
 
 
@@ -250,4 +252,59 @@ async def test_who_becomes_the_legal_representative_is_not_told_of_an_end(
     for change in office.register.announced(office.register.changes[-2:]):
         await hear(office.database, office.service.reactions, [change])
     await office.go_to_office_hours(2)
-    assert await office.run_timer("send_letters") == 0
+    assert await office.run_timer("send_letters") == 1
+    assert [str(email["Subject"])[:5] for email in box.received] == ["您可以代表", "您可以代表"]
+
+
+async def test_email_that_waits_at_the_upgrade_leaves_once(office: Office, box: Mailbox) -> None:
+    """A process of the earlier release has sent one e-mail, is sending another, and one more has died while it did."""
+    url, unit = office.service.settings.database_url.get_secret_value(), office.register.accede()
+    ids = {
+        name: office.register.appoint(unit, named(f"{name}@unit.example"))
+        for name in ("a", "waits", "leased", "died")
+    }
+    await office.tell()
+    ids["early"] = office.register.appoint(unit, named("early@unit.example"))  # not on the roster
+    await asyncio.to_thread(downgrade, url, office.service.migrations, "0017")
+    for name, minutes in {"a": None, "waits": 0, "leased": 5, "died": 5, "early": 0}.items():
+        await office.execute(
+            "INSERT INTO mandate_emails (representative_id, due_at)"
+            " VALUES (:id, now() + make_interval(mins => :minutes))",
+            id=ids[name],
+            minutes=minutes,
+        )
+    await office.execute(
+        "INSERT INTO letters (id, address, texts, link, due_at)"
+        """ VALUES ('evt_1', 'applicant@unit.example', '[["题", "文"]]', '/v1/', now())"""
+    )
+    await asyncio.to_thread(upgrade, url, office.service.migrations)
+
+    async def reached() -> list[str]:
+        await office.run_timer("take_over_mandate_emails")
+        await office.run_timer("send_letters")
+        return sorted(str(email["To"]).partition("@")[0] for email in box.received)
+
+    assert await reached() == ["applicant", "waits"]
+    settle = "UPDATE mandate_emails SET due_at = NULL WHERE representative_id = :id"
+    await office.execute(settle, id=ids["leased"])
+    await send(office)
+    await office.advance(timedelta(minutes=6))
+    for _ in range(2):
+        assert await reached() == ["applicant", "died", "early", "waits"]
+    assert await office.scalar("SELECT count(due_at) FROM mandate_emails") == 0, "for the way back"
+    operator = office.app.as_("operator", Role.OPERATOR)
+    await operator.ask("POST", "/v1/receivers/bounces", content=BOUNCE, expect=204)
+    assert await failures(office) == 1
+
+
+async def test_a_letter_that_waits_does_not_go_to_an_officer_who_has_unsubscribed(
+    office: Office, box: Mailbox
+) -> None:
+    li, address = office.app.as_("li", Role.CASE_OFFICER), "li@association.example"
+    await li.ask("PUT", "/v1/inbox/email", {"email": address}, expect=200)
+    await tell_officers(office, Role.CASE_OFFICER)
+    box.refusals[address] = "450 4.2.0 Greylisted"
+    assert await emails_of_the_morning(office, box, 1) == []
+    box.refusals.clear()
+    await li.ask("DELETE", "/v1/inbox/email", expect=204)
+    assert await emails_of_the_morning(office, box, 2) == []

@@ -1,0 +1,35 @@
+"""The mandates on the roster, for the e-mail to those who hold them."""
+
+from typing import Any
+
+from sqlalchemy import and_, bindparam, or_, select
+
+from shared.db.roster import roster_mandates, roster_particulars, roster_periods
+from shared.db.statements import NOW
+from shared.db.work import Reading
+
+_mandate = roster_mandates.c
+_IS_AHEAD = and_(
+    _mandate.removed_at.is_(None),
+    or_(_mandate.valid_until.is_(None), _mandate.valid_until > NOW),
+    roster_periods.c.left_version.is_(None),
+)
+_MANDATE = (
+    select(
+        roster_mandates,
+        *roster_particulars.c["legal_name_zh", "legal_name_en"],
+        (~_IS_AHEAD).label("is_over"),
+    )
+    .join(roster_periods, roster_periods.c.period_id == _mandate.period_id)
+    .join(roster_particulars, roster_particulars.c.member_id == _mandate.member_id)
+    .where(
+        _mandate.representative_id == bindparam("id"),
+        roster_particulars.c.until_version.is_(None),
+    )
+    .order_by(roster_periods.c.entered_version.desc())
+)
+
+
+async def find_mandate(reading: Reading, representative_id: str) -> Any:
+    """A mandate with the names of its member, and whether it ``is_over``. None if it has not arrived yet."""
+    return await reading.row(_MANDATE, id=representative_id)

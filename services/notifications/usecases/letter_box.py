@@ -1,0 +1,129 @@
+"""Send the letters, which are all e-mail to people, and act on those that do not arrive."""
+
+import random
+from collections.abc import Mapping
+from datetime import datetime, timedelta
+from email.utils import parseaddr
+from typing import Any
+from urllib.parse import urlsplit
+
+from services.notifications.domain.attempt import Answer, AttemptOutcome, pause_after
+from services.notifications.domain.letter import MailingList, addressed, letter
+from services.notifications.outbound.mail import Mailer
+from services.notifications.sealing import Keyring
+from services.notifications.store import letters, officer_emails
+from services.notifications.store.mandates import find_mandate
+from services.notifications.usecases.unsubscription import OFFICER, officer_token
+from shared.contracts.notifications import ApplicantUnreachable, RepresentativeUnreachable
+from shared.db.work import Database, Work
+
+DAY = timedelta(days=1)
+OF_APPLICATIONS = "/v1/applications/"
+"""What the links in letters to applicants begin with."""
+
+
+class LetterBox:
+    """Sends letters one after the other. So they take one connection, and delay no e-mail to contact addresses."""
+
+    def __init__(self, mailer: Mailer, keyring: Keyring, sender: str, public_url: str) -> None:
+        self._mailer = mailer
+        self._keyring = keyring
+        self._sender = sender
+        self._url = public_url.rstrip("/")
+
+    async def send(self, database: Database) -> int:
+        """Send the letters that are due. Stops if the mail server cannot be reached."""
+        count = 0
+        try:
+            while await self._send_next(database):
+                count += 1
+        finally:
+            self._mailer.close()
+        return count
+
+    async def _send_next(self, database: Database) -> bool:
+        async with database.begin() as work:
+            taken = await letters.take_letter(work)
+            if taken is None:
+                return False
+            email = await self._email_of(work, taken)
+            if email is None:
+                await letters.forget(work, taken.id)
+                return True
+        answer = await self._mailer.send(parseaddr(self._sender)[1], taken.address, email)
+        async with database.begin() as work:
+            await _record(work, taken, answer)
+        return answer.outcome is not AttemptOutcome.FAULT
+
+    async def _email_of(self, work: Work, taken: Any) -> bytes | None:
+        """The e-mail of a letter. None if its addressee must not get it any more."""
+        part_of = None
+        if taken.officer is not None:
+            if not await officer_emails.writes_to(work, taken.officer, taken.address):
+                return None
+            part_of = self._list(OFFICER, officer_token(self._keyring, taken.officer))
+        if taken.representative_id is not None:
+            mandate = await find_mandate(work, taken.representative_id)
+            if mandate is None or mandate.is_over:
+                return None
+        page = f"{self._url}/zh{taken.link.removeprefix('/v1')}"
+        email = letter([(title, body) for title, body in taken.texts], page, self._sender)
+        return self._addressed(email, taken, part_of)
+
+    def _addressed(self, email: bytes, taken: Any, part_of: MailingList | None) -> bytes:
+        return addressed(
+            email, taken.address, f"{taken.id}@{urlsplit(self._url).hostname}", part_of
+        )
+
+    def _list(self, name: str, token: str) -> MailingList:
+        return MailingList(name, f"{self._url}/v1/inbox/unsubscriptions/{token}")
+
+
+async def _record(work: Work, taken: Any, answer: Answer) -> None:
+    is_sent = answer.outcome is AttemptOutcome.DELIVERED
+    said = None if is_sent else answer.body.decode("utf-8", "replace")
+    next_at = None if is_sent else _next_try_at(answer, taken.attempts, work.now)
+    if next_at is None and not is_sent:
+        await _tell_registrars(work, taken)
+    if taken.officer is not None:
+        is_gone = answer.outcome is AttemptOutcome.GONE
+        await officer_emails.note_refusal(work, taken.officer, taken.address, said, is_gone=is_gone)
+    await letters.settle(work, taken.id, next_at, said)
+
+
+async def take_returned_letters(work: Work, returned: Mapping[str, str]) -> None:
+    """Record that letters to these addresses came back, with the words of the mail server, because they do not exist."""
+    for address, said in returned.items():
+        for sent in await letters.sent_to(work, address):
+            await _tell_registrars(work, sent)
+            if sent.officer is not None:
+                await officer_emails.note_refusal(work, sent.officer, sent.address, said)
+            await letters.settle(work, sent.id, None, said)
+
+
+async def _tell_registrars(work: Work, failed: Any) -> None:
+    """Tell the registrars that no e-mail reaches an applicant, or a representative: once for all letters to one mandate."""
+    if failed.link.startswith(OF_APPLICATIONS):
+        application_id = failed.link.removeprefix(OF_APPLICATIONS)
+        await work.announce(ApplicantUnreachable(application_id=application_id))
+    id = failed.representative_id
+    if id is None or await letters.has_failed(work, failed.member_id, id):
+        return
+    mandate = await find_mandate(work, id)
+    if mandate is not None and not mandate.is_over:
+        await work.announce(
+            RepresentativeUnreachable(
+                representative_id=id,
+                member_id=mandate.member_id,
+                legal_name_zh=mandate.legal_name_zh,
+                legal_name_en=mandate.legal_name_en,
+            )
+        )
+
+
+def _next_try_at(answer: Answer, attempts: int, now: datetime) -> datetime | None:
+    """When to write again after a failed attempt. None if the address does not exist, or did not take it in all attempts."""
+    pause = pause_after(answer, attempts, now=now, lot=random.uniform(-1, 1))
+    if pause is None and answer.outcome is AttemptOutcome.FAULT:
+        pause = DAY  # nobody else can repair our own server, and then all must get their e-mail
+    return None if pause is None else now + pause
