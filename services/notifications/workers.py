@@ -42,6 +42,7 @@ from services.notifications.usecases.robots import SystemsAndGroups
 from services.notifications.usecases.witnesses import ask_witnesses
 from shared.db.wakeups import CALM_SECONDS, Topic
 from shared.db.work import Database
+from shared.kernel.actor import Issuer
 from shared.logs import get_logger
 from shared.settings import SuiteSettings
 from shared.workers import Worker, part_failed
@@ -80,6 +81,7 @@ def workers(settings: NotificationsSettings, suite: SuiteSettings) -> tuple[Work
             SystemsAndGroups(database, sender, settings.target_rules(suite), suite.public_url),
             settings.keyring,
             with_mail=settings.sends_mail,
+            issuer=suite.trusted_issuer,
             fast_places=fast,
             slow_places=slow,
         ).run()
@@ -124,7 +126,8 @@ async def check_mail_server(settings: NotificationsSettings, suite: SuiteSetting
 class Deliverer:
     """Sends due deliveries and records the results until cancelled. Several deliverers can run at the same time.
 
-    ``is_mail``: serve the contact addresses, not the webhook endpoints. ``with_mail``: also create deliveries for them.
+    ``is_mail``: serve the contact addresses, not the webhook endpoints. ``with_mail``: also create deliveries for them,
+    and letters to the representatives whom ``issuer`` knows by address.
     """
 
     def __init__(
@@ -135,6 +138,7 @@ class Deliverer:
         *,
         is_mail: bool = False,
         with_mail: bool = False,
+        issuer: Issuer | None = None,
         fast_places: int = FAST_PLACES,
         slow_places: int = SLOW_PLACES,
         grace_seconds: float = GRACE_SECONDS,
@@ -143,7 +147,7 @@ class Deliverer:
         self._channel = channel
         self._keyring = keyring
         self._is_mail = is_mail
-        self._with_mail = with_mail
+        self._with_mail, self._issuer = with_mail, issuer
         self._grace_seconds = grace_seconds
         self._free = {False: fast_places, True: slow_places}
         self._runs: set[asyncio.Task[None]] = set()
@@ -191,7 +195,7 @@ class Deliverer:
 
     async def _expand(self) -> int:
         async with self._database.begin() as work:
-            return await expand_messages(work, with_mail=self._with_mail)
+            return await expand_messages(work, with_mail=self._with_mail, issuer=self._issuer)
 
     async def _recover(self) -> int:
         async with self._database.begin() as work:

@@ -2,6 +2,7 @@
 
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
+from itertools import product
 from typing import Any
 
 from fastapi import Request
@@ -69,7 +70,7 @@ class Access:
     - ``persons``: signed-in callers that represent no member, or say that they act for none.
     - ``roles``: callers with one of these roles.
     - ``scope``: representatives whose mandate has this scope.
-    - ``partly``: representatives whose mandate has only this scope. They see what concerns it, see ``Actor.only``.
+    - ``partly``: representatives whose mandate has one of these scopes. The route shows them what concerns it.
 
     ``own`` is the path parameter with the id of the representative's member. With ``former``, representatives
     of former members are also accepted, and with ``earlier`` those of an earlier membership, see ``Actor.is_former``. Callers that ``seen_by`` accepts get 403 if they may not call the route; all
@@ -81,7 +82,7 @@ class Access:
     persons: bool = False
     roles: frozenset[Role] = frozenset()
     scope: Scope | None = None
-    partly: Scope | None = None
+    partly: tuple[Scope, ...] = ()
     own: str | None = None
     former: bool = False
     earlier: bool = False
@@ -123,14 +124,10 @@ class Access:
         """The caller with its member. Raises RoleMissing, NoMandate or MemberNotNamed."""
         if self.scope is None or actor.roles or actor.subject is None:
             raise RoleMissing
-        known, only = Former(self.former), None
-        members = await represented(actor.subject, self.scope, known, named)
-        if not members and self.partly is not None:
-            only = self.partly
-            members = await represented(actor.subject, only, known, named)
-        if not members and self.earlier:
-            known, only = Former.EARLIER, None
-            members = await represented(actor.subject, self.scope, known, named)
+        whose = (Former(self.former), *([Former.EARLIER] if self.earlier else []))
+        for known, scope in product(whose, (self.scope, *self.partly)):
+            if members := await represented(actor.subject, scope, known, named):
+                break
         if len(members) > 1:
             raise MemberNotNamed
         if members:
@@ -138,7 +135,6 @@ class Access:
                 actor,
                 member_id=members[0],
                 names_member=named is not None,
-                only=only,
                 is_former=known is Former.EARLIER,
             )
         if self.persons and named is None:
@@ -172,8 +168,8 @@ class Access:
         if self.scope is not None:
             own = " of this member" if self.own else ""
             who.append(f"a representative{own} with scope {self.scope.value}")
-        if self.partly is not None:
-            who.append(f"for what concerns it, one with scope {self.partly.value}")
+        if self.partly:
+            who.append(f"for what concerns it, one with scope {' or '.join(self.partly)}")
         return ", or ".join(who)
 
 

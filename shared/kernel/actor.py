@@ -95,16 +95,14 @@ class Actor:
     """The caller of a request. ``subject`` is None for the public.
 
     A signed-in caller has either roles in the organ or a member that it represents, or neither. ``names_member``: False if the
-    caller represents one or several, and the request did not say for which one it acts. ``only``: the scope of a representative
-    that sees nothing but what concerns it. ``is_former``: True for a representative of an earlier membership, who sees what came
-    before its end.
+    caller represents one or several, and the request did not say for which one it acts. ``is_former``: True for a
+    representative of an earlier membership, who sees what came before its end.
     """
 
     subject: Subject | None = None
     roles: frozenset[Role] = frozenset()
     member_id: str | None = None
     names_member: bool = True
-    only: Scope | None = None
     is_former: bool = False
 
     @property

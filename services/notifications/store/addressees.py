@@ -11,6 +11,7 @@ from services.notifications.domain.endpoint import MAILTO
 from services.notifications.domain.lifecycle import DeliveryStatus
 from services.notifications.domain.notice import MEMBER_AUDIENCES, AudienceKind
 from services.notifications.store.audiences import WATERMARK, addressees_of, number_of, owes
+from services.notifications.store.email_tables import letters
 from services.notifications.store.tables import (
     notice_readings,
     notices,
@@ -90,13 +91,22 @@ async def get_issued_notice(reading: Reading, notice_id: str, kinds: list[str]) 
 
 
 def _first_delivery(member_id: Any) -> Any:
-    """When the notice first arrived at one of a member's webhook endpoints, and at its contact address."""
+    """When the notice first arrived at one of a member's webhook endpoints, and by e-mail at its contact address or a person."""
     is_mail = webhook_endpoints.c.url.startswith(MAILTO)
     settled_at = func.min(webhook_deliveries.c.settled_at)
+    by_letter = (
+        select(func.min(letters.c.settled_at))
+        .where(
+            letters.c.member_id == member_id,
+            letters.c.notice_id == notices.c.id,
+            letters.c.refusal.is_(None),
+        )
+        .correlate_except(letters)
+    )
     return (
         select(
             settled_at.filter(~is_mail).label("webhook_at"),
-            settled_at.filter(is_mail).label("email_at"),
+            func.least(settled_at.filter(is_mail), by_letter.scalar_subquery()).label("email_at"),
         )
         .select_from(webhook_endpoints)
         .join(webhook_messages, webhook_messages.c.notice_id == notices.c.id)

@@ -45,6 +45,13 @@ letters = Table(
 Index("ix_letters_due_at", letters.c.due_at, postgresql_where=letters.c.due_at.is_not(None))
 Index("ix_letters_member_notice", letters.c.member_id, letters.c.notice_id)
 
+machine_mandates = Table(
+    "machine_mandates",
+    metadata,
+    Column("representative_id", IdText, primary_key=True),
+    comment="The mandates of systems, which get no e-mail. The roster does not know the kind of a mandate.",
+)
+
 officer_emails = Table(
     "officer_emails",
     metadata,

@@ -1,12 +1,14 @@
 """The mandates on the roster, for the e-mail to those who hold them."""
 
+from collections.abc import Iterable
 from typing import Any
 
-from sqlalchemy import and_, bindparam, or_, select
+from sqlalchemy import and_, bindparam, or_, select, text
 
+from services.notifications.store.email_tables import machine_mandates
 from shared.db.roster import roster_mandates, roster_particulars, roster_periods
 from shared.db.statements import NOW
-from shared.db.work import Reading
+from shared.db.work import Reading, Work
 
 _mandate = roster_mandates.c
 _IS_AHEAD = and_(
@@ -28,6 +30,25 @@ _MANDATE = (
     )
     .order_by(roster_periods.c.entered_version.desc())
 )
+_NOTE_MISSED = text(
+    """
+    WITH given AS MATERIALIZED (
+        SELECT CAST(body AS json) -> 'data' AS data FROM incoming_events
+        WHERE type = 'membership.representative.appointed.v1' AND status = 'done' AND is_understood IS NOT TRUE)
+    INSERT INTO machine_mandates SELECT data ->> 'representative_id' FROM given WHERE data ->> 'kind' = 'machine'
+    ON CONFLICT DO NOTHING RETURNING representative_id
+    """
+)
+
+
+async def note_machines(work: Work, representative_ids: Iterable[str]) -> None:
+    """Record that systems hold these mandates."""
+    await work.save(machine_mandates, *({"representative_id": id} for id in representative_ids))
+
+
+async def note_missed_machines(work: Work) -> int:
+    """The same for those that an earlier release has entered in the roster since the migration. Returns their number."""
+    return len(await work.rows(_NOTE_MISSED))
 
 
 async def find_mandate(reading: Reading, representative_id: str) -> Any:

@@ -1,18 +1,22 @@
-"""Reads and writes the categories that members have muted."""
+"""Reads and writes the categories that members have muted. For what one person has ended, ``member_id`` is the mandate."""
 
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from sqlalchemy import ColumnElement, bindparam, delete, func, select
+from sqlalchemy import ColumnElement, bindparam, delete, func, or_, select
 
 from services.notifications.domain.notice import MuteChannel, NoticeCategory
 from services.notifications.store.tables import muted_categories, notices
 from shared.db.base import IdText
+from shared.db.roster import roster_mandates
 from shared.db.work import Reading, Work
 
 _MEMBER = bindparam("member_id", type_=IdText)
 _OF_MEMBER = select(muted_categories).where(muted_categories.c.member_id == _MEMBER)
-_CLEAR = delete(muted_categories).where(muted_categories.c.member_id == _MEMBER)
+_PEOPLE = select(roster_mandates.c.representative_id).where(roster_mandates.c.member_id == _MEMBER)
+_CLEAR = delete(muted_categories).where(
+    or_(muted_categories.c.member_id == _MEMBER, muted_categories.c.member_id.in_(_PEOPLE))
+)
 
 
 def is_wanted(channel: MuteChannel, member_id: ColumnElement[str]) -> ColumnElement[bool]:
@@ -35,7 +39,7 @@ async def muted_by(reading: Reading, member_id: str) -> dict[MuteChannel, list[N
 async def replace_muted(
     work: Work, member_id: str, muted: Mapping[MuteChannel, Collection[NoticeCategory]]
 ) -> None:
-    """Replace all muted categories of a member."""
+    """Replace all muted categories of a member and of its people."""
     await work.run(_CLEAR, member_id=member_id)
     for channel, categories in muted.items():
         for category in sorted(set(categories)):

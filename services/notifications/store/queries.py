@@ -37,6 +37,7 @@ from services.notifications.store.audiences import (
     owes,
     was_addressed,
 )
+from services.notifications.store.coverage import is_covered
 from services.notifications.store.email_tables import missing_contacts
 from services.notifications.store.muting import is_wanted
 from services.notifications.store.tables import (
@@ -54,7 +55,7 @@ from shared.db.searching import has_q
 from shared.db.statements import NOW, TODAY
 from shared.db.work import Reading
 from shared.http.metrics import Gauges
-from shared.kernel.actor import Actor, Role, Scope, member_of
+from shared.kernel.actor import Actor, Role, member_of
 from shared.kernel.errors import NotFound
 
 
@@ -112,8 +113,7 @@ def whose(actor: Actor) -> frozenset[str]:
     """The filters of the inbox queries that say how much of it the caller sees."""
     if actor.roles:
         return frozenset({"roles"})
-    limits = {"votes": actor.only is Scope.VOTE, "earlier": actor.is_former}
-    return frozenset(name for name, applies in limits.items() if applies)
+    return frozenset({"earlier" if actor.is_former else "covered"})
 
 
 _IS_UNREAD = notice_readings.c.read_at.is_(None)
@@ -137,8 +137,8 @@ _INBOX_FILTERS = {
     "unread": _IS_UNREAD,
     "unacknowledged": _IS_UNACKNOWLEDGED,
     "category": notices.c.category == bindparam("category", type_=notices.c.category.type),
-    "votes": notices.c.kind.startswith("amendments.proposal."),
-    "earlier": notices.c.register_version < _END_OF_MANDATE,
+    "covered": is_covered(earlier=False),
+    "earlier": and_(notices.c.register_version < _END_OF_MANDATE, is_covered(earlier=True)),
     "q": has_q(notices.c.searched_title),
 }
 _OF_OFFICERS = _INBOX_FILTERS | {"roles": true(), "unacknowledged": false()}
@@ -159,8 +159,8 @@ def inbox(filters: frozenset[str]) -> Select[Any]:
     """Select the notices addressed to ``member_id``, without bodies, and what it has done with each. Latest first.
 
     The filters ``category`` and ``q`` (a part of the title) are also parameters. ``wanted``: without muted categories.
-    ``votes``: only what concerns votes. ``earlier``: only from before the end of the membership for which ``subject`` had a
-    mandate. ``roles``: the notices for officers with one of these roles instead.
+    ``covered``: only what the mandate of ``subject`` covers. ``earlier``: the same, from before the end of the membership for
+    which it was given. ``roles``: the notices for officers with one of these roles instead.
     """
     return _latest_first(_chosen(_HEADING, filters))
 

@@ -8,14 +8,20 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from services.notifications.domain.attempt import Answer, AttemptOutcome, pause_after
-from services.notifications.domain.letter import MailingList, addressed, letter
+from services.notifications.domain.coverage import AFTER_EXIT, scope_for
+from services.notifications.domain.letter import MailingList, addressed, email_about, letter
 from services.notifications.outbound.mail import Mailer
 from services.notifications.sealing import Keyring
 from services.notifications.store import letters, officer_emails
 from services.notifications.store.mandates import find_mandate
-from services.notifications.usecases.unsubscription import OFFICER, officer_token
+from services.notifications.store.notice_letters import gets_it_as_contact
+from services.notifications.store.notices import read_notice
+from services.notifications.store.public_log import newest_checkpoint
+from services.notifications.usecases.unsubscription import OFFICER, officer_token, unsubscribe_token
 from shared.contracts.notifications import ApplicantUnreachable, RepresentativeUnreachable
+from shared.db.mandates import represented
 from shared.db.work import Database, Work
+from shared.kernel.actor import Scope
 
 DAY = timedelta(days=1)
 OF_APPLICATIONS = "/v1/applications/"
@@ -57,6 +63,8 @@ class LetterBox:
 
     async def _email_of(self, work: Work, taken: Any) -> bytes | None:
         """The e-mail of a letter. None if its addressee must not get it any more."""
+        if taken.notice_id is not None:
+            return await self._notice_in(work, taken)
         part_of = None
         if taken.officer is not None:
             if not await officer_emails.writes_to(work, taken.officer, taken.address):
@@ -66,9 +74,33 @@ class LetterBox:
             mandate = await find_mandate(work, taken.representative_id)
             if mandate is None or mandate.is_over:
                 return None
-        page = f"{self._url}/zh{taken.link.removeprefix('/v1')}"
-        email = letter([(title, body) for title, body in taken.texts], page, self._sender)
+        texts = [(title, body) for title, body in taken.texts]
+        return self._addressed(letter(texts, self._page(taken), self._sender), taken, part_of)
+
+    async def _notice_in(self, work: Work, taken: Any) -> bytes | None:
+        """The e-mail about a notice, if the person can still read it, and does not get it as the contact address.
+
+        Both are asked this late, because a letter can wait for a week. The subject names the unit, because a person can act for several.
+        """
+        id, member_id = taken.representative_id, taken.member_id
+        if await gets_it_as_contact(work, taken.notice_id, member_id, taken.address):
+            return None
+        notice, mandate = await read_notice(work, taken.notice_id), await find_mandate(work, id)
+        if mandate is None:
+            return None
+        scope = Scope(mandate.scopes[0]) if notice.about_id == id else scope_for(notice.kind)
+        if not await represented(work, mandate.subject, scope, member_id, AFTER_EXIT):
+            return None
+        unit, signed = mandate.legal_name_zh, await newest_checkpoint(work)
+        email = email_about(notice, self._page(taken), self._sender, work.zone, unit, signed)
+        part_of = None
+        if not notice.category.is_mandatory:
+            token = unsubscribe_token(self._keyring, id, notice.category)
+            part_of = self._list(notice.category.value, token)
         return self._addressed(email, taken, part_of)
+
+    def _page(self, taken: Any) -> str:
+        return f"{self._url}/zh{taken.link.removeprefix('/v1')}"
 
     def _addressed(self, email: bytes, taken: Any, part_of: MailingList | None) -> bytes:
         return addressed(

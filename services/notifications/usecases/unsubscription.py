@@ -18,7 +18,7 @@ OFFICER = "officer"
 
 
 class Ended(NamedTuple):
-    """``what``: a category, or ``OFFICER``. ``whose``: the id of the member, or the digest of the officer."""
+    """``what``: a category, or ``OFFICER``. ``whose``: the id of the member or the mandate, or the digest of the officer."""
 
     what: str
     whose: str
@@ -54,7 +54,7 @@ def ended_by(keyring: Keyring, token: str) -> Ended | None:
 
 
 def unsubscribe_token(keyring: Keyring, member_id: str, category: NoticeCategory) -> str:
-    """A token that lets the holder mute one category of a member's e-mail, and nothing else."""
+    """A token that lets the holder mute one category of the e-mail to a member or for one mandate, and nothing else."""
     return _sealed(keyring, f"{member_id} {category}")
 
 

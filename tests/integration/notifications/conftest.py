@@ -25,9 +25,9 @@ class Office(RosterOffice):
     """The running API of notifications."""
 
     async def member(
-        self, *sectors: str, scope: Scope = Scope.CIRCULARS, former: str | None = None
+        self, *sectors: str, scope: Scope = Scope.ALL, former: str | None = None
     ) -> str:
-        """Add a member whose representative can read circulars. Returns its id."""
+        """Add a member whose representative has a full mandate. Returns its id."""
         return await super().member(*sectors, scope=scope, former=former)
 
     async def draft(self, **changes: Any) -> dict[str, Any]:

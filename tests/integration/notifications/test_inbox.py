@@ -272,11 +272,11 @@ async def test_a_removed_representative_has_no_access_after_the_unit_left(office
     assert (await office.as_member(unit).ask("GET", "/v1/inbox")).status_code == 404
 
 
-async def test_a_mandate_for_cases_does_not_open_the_inbox(office: Office) -> None:
+async def test_a_mandate_for_cases_opens_the_inbox_but_no_circular(office: Office) -> None:
     with_all = await office.member(scope=Scope.ALL)
     unit = await office.member(scope=Scope.CASES)
-    assert (await office.as_member(unit).ask("GET", "/v1/inbox")).status_code == 404
-    assert await office.inbox(with_all) == []
+    await office.issue()
+    assert (len(await office.inbox(with_all)), await office.inbox(unit)) == (1, [])
 
 
 async def test_the_inbox_needs_a_token(office: Office) -> None:
