@@ -38,11 +38,11 @@ NAMES = {
     "legal_representative": "法定代表人 法定代表人姓名 法人代表 法人 法人姓名 representative legal-representative-name",
     "contact_email": "联系邮箱 邮箱 电子邮箱 电子邮件 邮箱地址 联系人邮箱 单位邮箱 email e-mail email-address mail",
     "acceded_on": "入会日期 入会时间 加入日期 加入时间 加入公约日期 加入公约时间 成员起始日期 会员起始日期 "
-    "member-since joined joined-on date-joined accession accession-date date-of-accession admission-date",
+    "member-since joined joined-on date-joined accession accession-date date-of-accession day-of-accession admission-date",
     "contact_phone": "联系电话 电话 电话号码 手机 手机号 手机号码 联系人电话 单位电话 phone telephone phone-number "
     "telephone-number tel mobile contact-telephone",
     "group": "所属集团 集团 集团名称 group-name",
-    REPRESENTATIVE_EMAIL: "法定代表人邮箱 法人邮箱 legal-representative-email",
+    REPRESENTATIVE_EMAIL: "法定代表人邮箱 法人邮箱 legal-representative-email e-mail-of-the-legal-representative",
     IDENTIFIER_CONFIRMED: "确认统一社会信用代码 统一社会信用代码确认 确认信用代码 确认代码 confirmed-identifier",
     NAME_CONFIRMED: "确认名称 名称确认 确认单位名称 confirmed-name",
     "ceased_on": "退会日期 退会时间 退出日期 退出时间 left left-on",

@@ -24,6 +24,7 @@ def test_no_name_means_two_columns() -> None:
         ("统一社会信用代码 (18位)", "identifier"),
         ("E-Mail", "contact_email"),
         ("Date of accession", "acceded_on"),
+        ("Day of accession", "acceded_on"),
         ("Ｔｅｌ．", "contact_phone"),
         ("备注", ""),
         ("", ""),

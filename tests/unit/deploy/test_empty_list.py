@@ -1,0 +1,19 @@
+"""The empty member list that the pages offer."""
+
+from io import BytesIO
+from zoneinfo import ZoneInfo
+
+import pytest
+from openpyxl import load_workbook
+
+from deploy.portal.lists import COLUMNS, empty_list
+from deploy.portal.words import Words
+from services.membership.domain.columns import REPRESENTATIVE_EMAIL, meaning_of
+
+
+@pytest.mark.parametrize("language", ["zh", "en"])
+def test_an_import_knows_every_column_and_can_let_people_sign_in(language: str) -> None:
+    content = empty_list(Words(language, ZoneInfo("Asia/Shanghai")))
+    (names,) = load_workbook(BytesIO(content)).active.values
+    assert tuple(map(meaning_of, names)) == COLUMNS
+    assert REPRESENTATIVE_EMAIL in COLUMNS
