@@ -211,6 +211,12 @@ def test_own_containers_are_read_only_and_have_no_capabilities() -> None:
         assert re.search(r"^USER \d+:\d+$", stage(image), re.M), "Kubernetes needs a number"
 
 
+def test_services_and_pages_can_write_temporary_files() -> None:
+    """Libraries need them for uploads and workbooks."""
+    working = [name for name in CONTAINERS if name.startswith(("hub", *DECLARED))]
+    assert [name for name in working if "/tmp" not in CONTAINERS[name]["volumes"]] == []
+
+
 def test_test_settings_are_off_by_default() -> None:
     assert "${GONGYUE_ENVIRONMENT:-production}" in TEXT
     assert "${GONGYUE_TEST_CLOCK:-false}" in TEXT
