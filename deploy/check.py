@@ -5,6 +5,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import asynccontextmanager
 from functools import partial
 
+import httpx
 from sqlalchemy import text
 
 from deploy.declared import usable_services
@@ -39,10 +40,12 @@ class Wrong(Exception):
     """Something answers, but is not as it should be. The message says what to do."""
 
 
-async def check(management: str | None = None) -> list[tuple[str, bool, str]]:
+async def check(
+    management: str | None = None, gateway: str | None = None
+) -> list[tuple[str, bool, str]]:
     """What was checked, whether it is right, and what was found. All checks run at the same time.
 
-    ``management``: the URL of RabbitMQ's management API, if it is to be asked, too.
+    ``management``: the URL of RabbitMQ's management API, and ``gateway``: that of the gateway, if they are to be asked, too.
     """
     services, wrong = usable_services()
     checks = {name: check for service in services for name, check in _checks_of(service).items()}
@@ -55,6 +58,8 @@ async def check(management: str | None = None) -> list[tuple[str, bool, str]]:
         if management:
             checks["broker users"] = partial(_broker_users, services, management)
             checks["broker nodes"] = partial(_broker_nodes, services, management)
+        if gateway:
+            checks["pages"] = partial(_pages, services[0], gateway)
     found = await asyncio.gather(*map(_outcome, checks.values()))
     settings = ("settings", not wrong, "; ".join(wrong) or "complete")
     return [settings, *((name, *outcome) for name, outcome in zip(checks, found, strict=True))]
@@ -143,6 +148,19 @@ async def _issuer(service: Service) -> str:
     suite = service.suite
     keys = read_keys(await fetch_key_set(suite.jwks_url, tls=suite.tls()), ALGORITHMS)
     return f"has {len(keys)} keys at {suite.jwks_url}"
+
+
+async def _pages(service: Service, gateway: str) -> str:
+    if not await _runs(service):
+        return "no service runs yet"
+    try:
+        async with httpx.AsyncClient(base_url=gateway, timeout=SECONDS, trust_env=False) as http:
+            (await http.get("/zh/members")).raise_for_status()
+    except httpx.HTTPError as fault:
+        raise Wrong(
+            f"the list of members does not open. Do gateway and hub run? {fault}"
+        ) from fault
+    return f"open at {gateway}"
 
 
 async def _broker(services: Sequence[Service]) -> str:

@@ -102,6 +102,10 @@ def check(
             help="URL of RabbitMQ's management API. Also checks the broker users, and the copies of the queues.",
         ),
     ] = None,
+    gateway: Annotated[
+        str | None,
+        typer.Option(envvar="GONGYUE_GATEWAY_URL", help="URL of the gateway. Also opens a page."),
+    ] = None,
 ) -> None:
     """Try out the settings, databases, broker, issuer and mail server, and whether the services that run do what is due.
 
@@ -109,7 +113,7 @@ def check(
     """
     from deploy import check
 
-    found = asyncio.run(check.check(management))
+    found = asyncio.run(check.check(management, gateway))
     for name, is_right, said in found:
         mark = "[green]✓[/]" if is_right else "[red]✗[/]"
         console.print(f"{mark} {name}: {escape(said)}", soft_wrap=True, highlight=False)
