@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 from rich.console import Console
+from rich.filesize import decimal
 
 from deploy.operate import Administrator
 
@@ -50,7 +51,7 @@ def backup(file: Annotated[Path, typer.Argument(help="The new file.")], data: Da
     except (OSError, PostgresError) as fault:
         sys.exit(f"There is no backup: {str(fault) or type(fault).__name__}")
     console.print(
-        f"[green]✓[/] {file}, {file.stat().st_size / 1e6:.1f} MB. It contains confidential data."
+        f"[green]✓[/] {file}, {decimal(file.stat().st_size)}. It contains confidential data."
     )
     if needs_later_release:
         console.print(

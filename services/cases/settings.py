@@ -22,7 +22,7 @@ class CasesSettings(ServiceSettings):
     authority_key: str = Field(
         "",
         description="The supervising authority's public key, from `gongyue oversight keys authority.pem`. It encrypts oversight reports."
-        " If empty, the service generates a key at start, and the reports cannot be opened. Put a new key before the former one,"
+        " Production needs it. Elsewhere, reports cannot be opened without it. Put a new key before the former one,"
         " separated by a comma: the former one opens the answers to earlier reports.",
     )
     receipt_key: Keys = Field(

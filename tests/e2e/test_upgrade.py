@@ -2,6 +2,7 @@
 
 import asyncio
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -36,7 +37,9 @@ pytestmark = [pytest.mark.soak, pytest.mark.rabbit, pytest.mark.timeout(1800)]
 
 PER_SECOND = 5
 PROCESSES = 2
-UPGRADE = "sh deploy/docker/upgrade"
+(UPGRADE,) = re.findall(
+    r"```sh\n([^`]*git pull[^`]*)```", (ROOT / "docs" / "operating.md").read_text(encoding="utf-8")
+)
 
 
 @dataclass
@@ -211,8 +214,11 @@ async def test_people_work_on_during_the_upgrade_of_the_manual_and_the_way_back(
         gateway = [machine.port(8000)] * PROCESSES
         people = People(defaultdict(lambda: gateway), lambda sub: signer.token(sub=sub))
         async with people.working():
-            await run(f"mv services ../earlier && cp -r {later}/services . && {UPGRADE}")
-            await run(f"rm -r services && mv ../earlier services && {UPGRADE}")
+            for pull in (
+                f"mv services ../earlier && cp -r {later}/services .",
+                "rm -r services && mv ../earlier services",
+            ):
+                await run(UPGRADE.replace("git pull", pull))
         psql = "psql --username postgres --dbname membership --tuples-only"
         stored = await run(
             f"docker compose exec -T postgres {psql} -c 'SELECT id FROM applications'"

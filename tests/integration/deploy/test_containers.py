@@ -33,7 +33,7 @@ SETTINGS = {
 MANUAL = (ROOT / "docs" / "operating.md").read_text(encoding="utf-8")
 COPY, FILL, START, CHECK = re.findall(r"```sh\n(.*?)```", MANUAL, re.DOTALL)[0].splitlines()
 (CRONTAB,) = re.findall(r"```text\n(30 2 .*)\n```", MANUAL)
-(SAVE_KEYS,) = re.findall(r"^docker compose exec -T issuer tar --create .*$", MANUAL, re.MULTILINE)
+(SAVE_KEYS,) = re.findall(r"^.* issuer tar --create .*$", MANUAL, re.MULTILINE)
 (RESTORE,) = re.findall(r"```sh\n([^`]* gongyue restore [^`]*)```", MANUAL)
 
 pytestmark = pytest.mark.timeout(900)
@@ -137,6 +137,7 @@ async def test_cron_makes_a_backup_after_whose_restoration_officers_sign_in_as_b
         await run(f"ln -s {checkout} /srv/gongyue")
         await run(as_cron_runs(CRONTAB), Path("/"))
         await run(SAVE_KEYS)
+        assert await run("find .env /srv/backups -type f -perm /o+r") == "", "all can read secrets"
         (backup,) = re.findall(r"20\d\d-\d\d-\d\d\.zip", await run("ls /srv/backups"))
         await run("docker compose down --volumes")
         await run(RESTORE.replace("2026-12-21.zip", backup))
@@ -153,6 +154,19 @@ def test_everything_comes_back_after_a_power_cut(machine: Machine, checkout: Pat
     wait = "while docker compose ps | grep -qv '\thealthy'; do sleep 1; done"
     machine.run(wait, folder=checkout, timeout=600)
     assert set(health(machine, checkout).values()) == {"healthy", "exited with 0"}
+
+
+async def test_a_workbook_is_made_although_the_containers_are_read_only(machine: Machine) -> None:
+    async with httpx.AsyncClient(transport=TlsProxy(machine.port(8000)), timeout=60) as visitor:
+        for path in ("/zh/members.xlsx", "/files/members.xlsx"):  # by the hub, and by a service
+            assert (await visitor.get(URL + path)).content.startswith(b"PK"), path
+
+
+def test_check_notices_that_the_pages_do_not_open(machine: Machine, checkout: Path) -> None:
+    machine.run("docker compose stop gateway", folder=checkout, check=True)
+    checked = machine.run(CHECK, folder=checkout)
+    machine.run("docker compose up --detach --wait gateway", folder=checkout, check=True)
+    assert "✗ pages: the list of members does not open" in checked.stdout
 
 
 def test_a_wrong_setting_is_noticed(machine: Machine, checkout: Path) -> None:
