@@ -36,7 +36,7 @@ def timers(development_issuer: str | None, addresses: Addresses | None = None) -
         Timer(
             "remind_of_applications",
             in_one_transaction(
-                partial(remind_of_applications, issuer=addresses and addresses.issuer)
+                partial(remind_of_applications, issuer=addresses.issuer if addresses else None)
             ),
             next_reminder_at,
         ),
