@@ -279,3 +279,4 @@ async def complain_about_the_organ(they: Visitor) -> None:
     code = await they.page.locator("main code").first.inner_text()
     await they.open("/oversight")
     await they.do("Read the answer", {"code": code})
+    await they.sees("has no answer yet")

@@ -34,6 +34,7 @@ async def found_the_convention(they: Visitor) -> None:
         "Import the published text",
         {**published, **SUPPORT, "text": text["text"], "awaits_founding": True},
     )
+    await they.follow("Continue")
     await they.follow("It comes into force after")
     unit = {
         "legal_name_zh": "发起单位有限公司",

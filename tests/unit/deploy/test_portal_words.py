@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from deploy import portal
+from deploy.portal.answers import SHOWN_ONCE, TO_READ
 from deploy.portal.pages import ALL_PAGES
 from deploy.portal.schema import Calls, Field
 from deploy.portal.words import acts, names
@@ -109,6 +110,41 @@ def test_every_act_has_a_name_and_a_sentence_in_both_languages(
     assert acts().keys() <= calls
     assert {call for call in calls - acts().keys() if not call.startswith(BY_MACHINES)} == set()
     assert all(len(words) == 4 for words in acts().values())
+
+
+ON_THE_NEXT_PAGE = (
+    "POST founding",
+    "POST convention/translations",
+    "PUT proposals/{proposal_id}/vote",
+    "POST recusals",
+    "POST applications/{application_id}/documents",
+    "POST circulars/{circular_id}/documents",
+    "POST petitions/",
+    "POST webhook-endpoints/{endpoint_id}/test-event",
+    "POST inbox/read",
+    "PUT inbox/",
+    "PUT wordings",
+    "POST /operations/",
+)
+"""The calls whose answer has no address, and says nothing that the page with their form does not show."""
+
+
+def test_no_answer_to_a_form_is_lost(documents: list[dict[str, Any]]) -> None:
+    """It is an object with an address, or it is drawn, or the page with the form shows the same."""
+    lost = set()
+    for document in documents:
+        for _, operation in Calls([document]).operations:
+            path = (
+                operation.template if operation.template[0] == "/" else f"/v1/{operation.template}"
+            )
+            for status, answer in document["paths"][path][operation.method]["responses"].items():
+                schema = answer.get("content", {}).get("application/json", {}).get("schema", {})
+                if status.startswith("2") and "$ref" in schema:
+                    named = document["components"]["schemas"][schema["$ref"].rpartition("/")[2]]
+                    if named["properties"].keys().isdisjoint({"url", *SHOWN_ONCE}):
+                        lost.add(operation.call)
+    known = (*TO_READ, *ON_THE_NEXT_PAGE, *BY_MACHINES)
+    assert {call for call in lost if not call.startswith(known)} == set()
 
 
 @pytest.mark.parametrize(
