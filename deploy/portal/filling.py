@@ -24,8 +24,6 @@ def begun_with(act: Act, found: Mapping[str, Any], asked: Mapping[str, str]) -> 
     if kind == "findings" and alleged:
         count = len(alleged[-1]["details"]["allegations"])
         return {f"findings.{n}.allegation": n + 1 for n in range(count)}
-    if kind in ("acceptance", "offer-refusal"):
-        return {"offer": max((e["number"] for e in entries if e["action"] == "offer"), default="")}
     return {"petitions": item.get("id"), **asked}
 
 
@@ -36,10 +34,25 @@ def basis_of(found: Mapping[str, Any]) -> list[Any]:
     return [one for parts in latest if parts for one in parts[-1]]
 
 
-def subject_of(act: Act, found: Mapping[str, Any]) -> str:
-    """The name of the person that ``act`` is about, if the page shows several."""
-    people = (one for part in found.values() if isinstance(part, dict) for one in _items(part))
-    return next((p["name"] for p in people if f"/{p.get('id')}" in act.target and "name" in p), "")
+def offers_to(unit: str | None, found: Mapping[str, Any]) -> list[Any]:
+    """The offers in a dispute that ``unit`` can accept or refuse: the latest one of each author, until it is refused or settles."""
+    latest, mediators = dict[object, Any](), 0
+    for entry in _items(found.get("docket") or {}):
+        mediators += entry["action"] == "assignment"
+        if entry["action"] == "offer":
+            latest[entry["member_id"] or mediators] = entry
+        elif entry["action"] in ("offer-refusal", "settlement", "partial-settlement"):
+            latest = {by: e for by, e in latest.items() if e["number"] != entry["details"]["offer"]}
+    others = (offer for by, offer in latest.items() if by != unit)
+    return [offer for offer in others if unit in (offer["details"].get("to") or [unit])]
+
+
+def subject_of(act: Act, found: Mapping[str, Any]) -> Mapping[str, Any]:
+    """The person or thing that ``act`` is about, if the page shows several."""
+    listed = (one for part in found.values() if isinstance(part, dict) for one in _items(part))
+    own = (found.get("item") or {}).get("id")
+    others = (one for one in listed if one.get("id") != own)
+    return next((one for one in others if one.get("id") in act.target.split("/")), {})
 
 
 def _items(part: Mapping[str, Any]) -> list[Any]:

@@ -1,5 +1,6 @@
 """The pages say what a rule withholds, what an act is about, and what was answered."""
 
+import re
 from random import Random
 from typing import Any
 
@@ -157,3 +158,72 @@ async def test_the_last_day_to_sign_stands_with_those_who_can_sign(suite: Suite)
     mandate = {"name": "李娜", "subject": {"sub": "agent"}, "valid_from": "2020-01-01T00:00:00Z"}
     await colleague.api.act(application, "mandate", mandate)
     assert term in await agent.text("/")
+
+
+async def test_a_unit_reads_the_offers_among_which_it_accepts_one(suite: Suite) -> None:
+    """Not its own, which is the latest, and none that was replaced or refused."""
+    async with association(suite, 3) as story:
+        dispute = await story.dispute(A, B, C)
+        she, form = Reader.of_unit(suite, story.units[B]), f"{page_of(dispute)}?do=acceptance"
+
+        async def choices() -> str:
+            return (await she.html(form)).partition("<form")[2].partition("</form>")[0]
+
+        assert "No offer is open to your unit." in await she.text(form)
+        for place, text in ((A, "旧方案"), (A, "赔偿一万元"), (C, "各担费用"), (B, "我方方案")):
+            await story.do(story.unit(place), dispute, "offer", text=text)
+        assert re.findall('class="text">(.*?)<', await choices()) == ["赔偿一万元", "各担费用"]
+        assert " checked" not in await choices()
+        await story.do(story.unit(A), dispute, "offer-refusal", offer=4)
+        assert re.findall(r'value="(\d)" required( checked)?', await choices()) == [
+            ("3", " checked")
+        ]
+        done = await she.send(form, f"POST {page_of(dispute)[1:]}/acceptance", offer="3")
+        assert done.status_code == 303
+
+
+async def test_the_page_of_an_act_shows_what_it_is_about(suite: Suite) -> None:
+    applicant, registrar = Reader(suite, "signs"), Reader(suite, "first", Role.REGISTRAR)
+    secretary = Reader(suite, "she", Role.SECRETARY)
+
+    async def above_the_button(reader: Reader, resource: dict[str, Any], action: str) -> str:
+        page, button, _ = (await reader.html(f"{page_of(resource)}?do={action}")).partition("<form")
+        assert button
+        return page
+
+    application = await apply(applicant, 4)
+    assert application["identifier"] in await above_the_button(registrar, application, "approval")
+    await registrar.api.act(application, "approval")
+    instrument = await above_the_button(applicant, application, "instrument")
+    assert "Newcomer 4 Ltd. accedes to this convention" in instrument
+    convention = await applicant.api.get("/v1/convention")
+    for provision in convention["provisions"]:
+        assert all(line in instrument for line in provision["texts"]["zh"].splitlines())
+
+    async with association(suite, 2) as story:
+        change = {"kind": "replace", "id": "art_6", "texts": {"zh": "另一条文。"}}
+        words = {"title": {"zh": "修改第六条"}, "reasons": {"zh": "更为清楚。"}}
+        draft = {"base_version": convention["version"]["version"], "changes": [change], **words}
+        proposal = await story.unit(A).post("/v1/proposals", draft, expect=201)
+        supporter = Reader.of_unit(suite, story.units[B])
+        assert "另一" in await above_the_button(supporter, proposal, "support")
+        unit = await registrar.api.get(f"/v1/members/{story.units[A]}")
+        await registrar.api.act(unit, "dissolution", {"evidence": "登记机关公告"})
+        ending, *_ = await registrar.api.pages("/v1/endings")
+        second = Reader(suite, "second", Role.REGISTRAR)
+        assert "登记机关公告" in await above_the_button(second, ending, "confirmation")
+
+    content = {
+        "title": {"zh": "关于自查的通知"},
+        "body": {"zh": "请于月底前自查。"},
+        "category": "policy",
+        "audience": {"kind": "all"},
+    }
+    circular = await secretary.api.post("/v1/circulars", content, expect=201)
+    assert "请于月底前自查。" in await above_the_button(secretary, circular, "issue")
+    await secretary.api.act(circular, "issue")
+    made = await secretary.send(
+        page_of(circular), f"POST {page_of(circular)[1:]}/correction", etag="*"
+    )
+    correction = (await secretary.api.get(path_of(circular)))["correction_id"]
+    assert made.headers["location"] == f"/en/circulars/{correction}"

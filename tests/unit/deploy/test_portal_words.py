@@ -121,6 +121,7 @@ ON_THE_NEXT_PAGE = (
     "POST circulars/{circular_id}/documents",
     "POST petitions/",
     "POST webhook-endpoints/{endpoint_id}/test-event",
+    "POST receivers/{endpoint_id}/enabling",
     "POST inbox/read",
     "PUT inbox/",
     "PUT wordings",
