@@ -54,6 +54,7 @@ async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -
         proposal = await she.api.post("/v1/proposals", draft, expect=201)
         path, page = path_of(proposal), page_of(proposal)
         await story.days(16)
+        assert "投票中" in await she.text(page, "zh")
         for member in await she.api.pages("/v1/members"):
             await Reader.of_unit(suite, member["id"]).api.put(f"{path}/vote", {"choice": "for"})
         voter = Reader(suite, f"dev:{story.units[A]}", Role.BALLOT_OFFICER)
@@ -227,3 +228,24 @@ async def test_the_page_of_an_act_shows_what_it_is_about(suite: Suite) -> None:
     )
     correction = (await secretary.api.get(path_of(circular)))["correction_id"]
     assert made.headers["location"] == f"/en/circulars/{correction}"
+
+
+async def test_only_ballots_are_voted_on_in_chinese(suite: Suite) -> None:
+    async with association(suite, 1) as story:
+        customer, officer = Reader(suite, "customer"), Reader(suite, "asks", Role.CASE_OFFICER)
+        alleged = {
+            "citation": "第十三条",
+            "facts": "泄露数据。",
+            "from_on": "2026-01-01",
+            "to_on": "2026-02-01",
+        }
+        told = {"respondent": story.units[A], "text": "请查处。", "allegations": [alleged]}
+        report = await customer.api.post("/v1/reports", told, expect=201)
+        asked = {"text": "请自查。", "provisions": ["art_13"], "audience": {"kind": "all"}}
+        inspection = await officer.api.post("/v1/inspections", asked, expect=201)
+        for reader, matter in ((customer, report), (officer, inspection)):
+            for place in (page_of(matter), page_of(matter).rpartition("/")[0]):
+                text = await reader.text(place, "zh")
+                assert "进行中" in text
+                assert not re.search("投票|tip", text)
+        assert "立案" not in await officer.text(page_of(inspection), "zh")

@@ -11,7 +11,9 @@ from deploy import portal
 from deploy.portal.answers import SHOWN_ONCE, TO_READ
 from deploy.portal.pages import ALL_PAGES
 from deploy.portal.schema import Calls, Field
-from deploy.portal.words import acts, names
+from deploy.portal.words import Words, acts, names
+from services.cases.domain.lifecycle import PROCEDURES
+from tests.support.postgres import ZONE
 
 PAGES = Path(portal.__file__).parent / "pages"
 
@@ -110,6 +112,15 @@ def test_every_act_has_a_name_and_a_sentence_in_both_languages(
     assert acts().keys() <= calls
     assert {call for call in calls - acts().keys() if not call.startswith(BY_MACHINES)} == set()
     assert all(len(words) == 4 for words in acts().values())
+
+
+def test_every_entry_and_status_of_a_matter_has_chinese_words() -> None:
+    """The API declares them as plain texts, so its documents do not list them."""
+    words = Words("zh", ZONE)
+    for procedure in PROCEDURES.values():
+        shown = [words.entry(procedure.path, action) for action in procedure.rules]
+        shown += [words.name(status, "status") for status in procedure.states]
+        assert [name for name in shown if name.isascii() or "投票" in name] == []
 
 
 ON_THE_NEXT_PAGE = (
