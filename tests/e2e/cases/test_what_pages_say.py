@@ -249,3 +249,10 @@ async def test_only_ballots_are_voted_on_in_chinese(suite: Suite) -> None:
                 assert "进行中" in text
                 assert not re.search("投票|tip", text)
         assert "立案" not in await officer.text(page_of(inspection), "zh")
+
+
+async def test_only_registrars_are_asked_whether_a_unit_can_be_reached(suite: Suite) -> None:
+    async with association(suite, 1) as story:
+        form = f"/members/{story.units[A]}?do=change"
+        assert 'name="unreachable"' in await Reader(suite, "first", Role.REGISTRAR).html(form)
+        assert 'name="unreachable"' not in await Reader.of_unit(suite, story.units[A]).html(form)
