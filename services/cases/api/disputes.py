@@ -49,7 +49,9 @@ async def make_offer(id: DisputeId, body: MakeOffer, desk: CurrentDesk) -> Matte
 @router.post("/{id}/acceptance", summary="Accept an offer")
 async def accept_offer(id: DisputeId, body: AcceptOffer, desk: CurrentDesk) -> MatterOut:
     """When all addressees have accepted, the dispute is settled, as a whole or in part. This binds those who accepted."""
-    return await desk.matter(await disputes.accept_offer(desk.work, id, desk.actor, body.offer))
+    return await desk.matter(
+        await disputes.accept_offer(desk.work, id, desk.actor, body.offer, body.text)
+    )
 
 
 @router.post("/{id}/offer-refusal", summary="Refuse an offer")

@@ -80,6 +80,16 @@ class OfferNotOpen(Conflict):
     title = Text("该方案不存在或不再有效", "The offer does not exist or is no longer valid")
 
 
+class ActsForBothSides(Invalid):
+    """You have also acted for another side in this dispute. If your unit knows this and wants to accept, write in the text who has agreed.
+
+    All parties can read the text.
+    """
+
+    zh = "您在本争议中也曾为另一方办理。如贵单位知情并愿意接受，请在正文中写明由谁同意。"
+    title = Text("您也曾为另一方办理", "You have acted for another side, too")
+
+
 class DoneBefore(Conflict):
     """A unit can do this only once in a matter.
 

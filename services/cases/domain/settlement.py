@@ -3,9 +3,10 @@
 from datetime import date
 
 from services.cases.domain.acts import Acceptance, Extension, Offer, OfferRefusal
-from services.cases.domain.errors import OfferNotOpen
+from services.cases.domain.errors import ActsForBothSides, OfferNotOpen
 from services.cases.domain.lifecycle import Action, Capacity
 from services.cases.domain.matter import Entry, Matter
+from shared.kernel.actor import Subject
 
 
 def open_offer(matter: Matter, number: int, unit: str | None) -> Entry[Offer]:
@@ -24,6 +25,12 @@ def open_offer(matter: Matter, number: int, unit: str | None) -> Entry[Offer]:
         if offer.number == number not in over and unit in addressees_of(matter, offer):
             return offer
     raise OfferNotOpen
+
+
+def check_accepts_for_one_side(matter: Matter, by: Subject, unit: str, text: str | None) -> None:
+    """Raises ActsForBothSides if one person would agree with themselves, unless ``text`` explains it."""
+    if not text and any(e.subject == by and e.member_id != unit for e in matter.entries):
+        raise ActsForBothSides(pointers=["/text"])
 
 
 def addressees_of(matter: Matter, offer: Entry[Offer]) -> set[str]:

@@ -1,12 +1,18 @@
 """Disputes between members: consultation, mediation, settlement (Art. 21)."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from services.cases.domain.acts import Acceptance, Said
 from services.cases.domain.errors import NotMembers, SourceUnknown, TooFewParties
 from services.cases.domain.lifecycle import DISPUTE, Action, Capacity
 from services.cases.domain.matter import Matter
-from services.cases.domain.settlement import all_consent_to_mediation, open_offer, result_of
+from services.cases.domain.settlement import (
+    all_consent_to_mediation,
+    check_accepts_for_one_side,
+    open_offer,
+    result_of,
+)
 from services.cases.store.matters import delete_participant, lock_matter
 from services.cases.store.members import members_among
 from services.cases.usecases.docket import (
@@ -53,10 +59,13 @@ async def lock_source(work: Work, matter_id: str, actor: Actor) -> Matter:
         raise SourceUnknown from None
 
 
-async def accept_offer(work: Work, dispute_id: str, actor: Actor, offer: int) -> Matter:
-    """Accept an offer. The last acceptance settles the dispute, as a whole or in part."""
+async def accept_offer(
+    work: Work, dispute_id: str, actor: Actor, offer: int, text: str | None = None
+) -> Matter:
+    """Accept an offer. The last acceptance settles the dispute, as a whole or in part. Raises ActsForBothSides."""
     content = Content(said=Acceptance(offer))
-    matter = await enter(work, dispute_id, Action.ACCEPTANCE, actor, content)
+    matter = await enter(work, dispute_id, Action.ACCEPTANCE, actor, replace(content, text=text))
+    check_accepts_for_one_side(matter, subject_of(actor), member_of(actor), text)
     result = result_of(matter, open_offer(matter, offer, actor.member_id))
     return matter if result is None else await enter_by_service(work, matter, result, content)
 

@@ -11,6 +11,7 @@ from deploy.embedded.caller import path_of
 from deploy.embedded.member_list import invented_identifier
 from shared.kernel.actor import Role
 from tests.support.association import association
+from tests.support.eventually import eventually
 from tests.support.reader import Reader, page_of
 from tests.support.topologies import Suite
 
@@ -256,3 +257,34 @@ async def test_only_registrars_are_asked_whether_a_unit_can_be_reached(suite: Su
         form = f"/members/{story.units[A]}?do=change"
         assert 'name="unreachable"' in await Reader(suite, "first", Role.REGISTRAR).html(form)
         assert 'name="unreachable"' not in await Reader.of_unit(suite, story.units[A]).html(form)
+
+
+async def test_a_lawyer_of_both_sides_is_asked_who_has_agreed(suite: Suite) -> None:
+    async with association(suite, 2) as story:
+        mandate = {
+            "kind": "entrusted",
+            "name": "李律师",
+            "subject": {"sub": "lawyer"},
+            "scopes": ["cases"],
+        }
+        for place in (A, B):
+            await story.unit(place).post(
+                f"/v1/members/{story.units[place]}/representatives", mandate, 201
+            )
+        for_a, for_b = (Reader(suite, "lawyer", member=unit) for unit in story.units)
+        dispute = await story.dispute(A, B)
+
+        async def is_known() -> bool:
+            answers = [await side.api.ask("GET", path_of(dispute)) for side in (for_a, for_b)]
+            return all(answer.is_success for answer in answers)
+
+        await eventually(is_known)
+        await story.do(for_a.api, dispute, "offer", text="赔偿一万元。")
+        form, act = f"{page_of(dispute)}?do=acceptance", f"POST {page_of(dispute)[1:]}/acceptance"
+        asked = await for_b.send(form, act, offer="2")
+        assert asked.status_code == 422
+        assert "You have also acted for another side" in asked.text
+        assert len(await story.docket(story.unit(B), dispute)) == 2
+        await for_b.send(form, act, offer="2", text="王总已同意。")
+        *_, accepted, settled = await story.docket(story.unit(B), dispute)
+        assert (accepted["text"], settled["action"]) == ("王总已同意。", "settlement")

@@ -103,19 +103,18 @@ class MakeOffer(Statement):
 
 
 class AcceptOffer(Body):
-    """The number of the offer's docket entry."""
+    """The number of the offer's docket entry. A person who has acted for another side, too, says in `text` who has agreed."""
 
     model_config = sent({"offer": 2})
 
     offer: Annotated[Whole, Field(ge=1)]
+    text: Prose | None = None
 
 
 class RefuseOffer(AcceptOffer):
     """The number of the offer's docket entry, and the reasons if you want to give them."""
 
     model_config = sent({"offer": 2, "text": "金额过高。The amount is too high."})
-
-    text: Prose | None = None
 
     def content(self) -> Content[acts.OfferRefusal]:
         """The content of the docket entry."""
