@@ -200,6 +200,11 @@ async def revoke_representative(world: World) -> Request:
     return post(f"{path}/revocation", Who.REGISTRAR, {"evidence": "来函"}, own=unit)
 
 
+async def complete_takeover(world: World) -> Request:
+    unit = await world.unit()
+    return post(f"/v1/members/{unit}/takeover", Who.FULL, own=unit)
+
+
 async def an_ending(world: World, by: str = Who.REGISTRAR) -> tuple[str, str]:
     """A unit and the path of its dissolution, which the registrar ``by`` has entered."""
     unit = await world.unit()
@@ -309,6 +314,7 @@ MEMBER_REQUESTS = (
     record_withdrawal,
     retract_recorded_withdrawal,
     revoke_representative,
+    complete_takeover,
     correct_entry,
     confirm_correction,
     withdraw_correction,

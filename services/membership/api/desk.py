@@ -41,6 +41,7 @@ from services.membership.domain.member import Member
 from services.membership.domain.particulars import ParticularsRow, in_effect
 from services.membership.domain.period import AnnouncedEnding, Period
 from services.membership.domain.revoking import withheld_revocation
+from services.membership.domain.takeover import not_handed_over_by
 from services.membership.settings import MembershipSettings
 from services.membership.store import queries
 from shared.db.rows import from_row
@@ -83,7 +84,7 @@ class MembershipDesk(Desk):
                 await self.read_rules()
                 withheld = withheld_on_member(member, registrar, has_four_eyes=self._has_four_eyes)
             sees_all = self._sees_details(member, row.now)
-            details = self._details(member) if sees_all else None
+            details = self._details(member, row) if sees_all else None
         allowed = [action for action in allowed if action not in withheld]
         shown = self._member(row, allowed, details, sees_contact=sees_all)
         shown.withheld_actions = WithheldOut.all_of(withheld)
@@ -120,13 +121,14 @@ class MembershipDesk(Desk):
             mandate.subject == self._person for mandate in member.mandates_at(now)
         )
 
-    def _details(self, member: Member) -> MemberDetailsOut:
+    def _details(self, member: Member, row: Row[Any]) -> MemberDetailsOut:
         return MemberDetailsOut(
             announced_endings=[
                 AnnouncedEndingOut.from_row(pending, **self._ground(pending))
                 for pending in member.pending
             ],
             awaited_correction=member.correction and CorrectionOut.from_row(member.correction),
+            not_handed_over_by=not_handed_over_by(member, row.legal_representative, row.now),
             **self._record(member),
         )
 

@@ -9,6 +9,7 @@ from services.membership.api.routing import (
     REGISTRAR_OF_PUBLIC,
     MemberId,
 )
+from services.membership.api.schemas.members import MemberOut
 from services.membership.api.schemas.representatives import (
     AppointRepresentative,
     InvitationOut,
@@ -155,6 +156,16 @@ async def revoke_representative(
         desk.work, member_id, desk.actor, representative_id, body.evidence, expected
     )
     return desk.representative(member, mandate)
+
+
+@router.post("/members/{member_id}/takeover", summary="Keep what a predecessor has left")
+async def complete_takeover(member_id: MemberId, expected: IfMatch, desk: CurrentDesk) -> MemberOut:
+    """For a new legal representative. The other representatives, invitations, the contact address and webhooks go on after a handover.
+
+    End those that you do not want, and then keep the rest with this call. Until then, `allowed_actions` of the member has `takeover`.
+    """
+    await usecases.complete_takeover(desk.work, member_id, desk.actor, expected)
+    return await desk.member(member_id)
 
 
 def _mandate(row: Any) -> MandateOut:

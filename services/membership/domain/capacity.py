@@ -20,6 +20,7 @@ from services.membership.domain.lifecycle import (
 )
 from services.membership.domain.mandate import Mandate, MandateKind
 from services.membership.domain.member import Member
+from services.membership.domain.takeover import awaits_takeover
 from shared.kernel.actor import Scope, Subject
 from shared.kernel.lifecycle import Withheld, withheld_by
 
@@ -52,6 +53,7 @@ def open_to(
     impossible = {
         MemberAction.CORRECTION_CONFIRMATION: member.correction is None,
         MemberAction.CORRECTION_RETRACTION: member.correction is None,
+        MemberAction.TAKEOVER: not awaits_takeover(member, subject, now),
     }
     actions = map(MemberAction, MEMBER.open_to(capacities, MembershipStatus.MEMBER))
     return [a for a in actions if RETRACTIONS.get(a) in announced and not impossible.get(a)]

@@ -52,6 +52,7 @@ class MemberAction(StrEnum):
     WITHDRAWAL = "withdrawal"
     WITHDRAWAL_RETRACTION = "withdrawal-retraction"
     REPRESENTATIVES = "representatives"
+    TAKEOVER = "takeover"
     CERTIFICATES = "certificates"
     CORRECTION = "correction"
     CORRECTION_CONFIRMATION = "correction-confirmation"
@@ -90,6 +91,7 @@ MEMBER = Lifecycle("member", MembershipStatus.MEMBER,
     (_M.WITHDRAWAL,                    "member", "",       "representative"),
     (_M.WITHDRAWAL_RETRACTION,         "member", "",       "representative"),
     (_M.REPRESENTATIVES,               "member", "",       "representative"),
+    (_M.TAKEOVER,                      "member", "",       "representative"),
     (_M.CERTIFICATES,                  "member", "",       "registrar representative"),
     (_M.CORRECTION,                    "member", "",       "registrar"),
     (_M.CORRECTION_CONFIRMATION,       "member", "",       "registrar"),

@@ -52,7 +52,10 @@ class Revocation:
 
 @dataclass(slots=True)
 class Mandate:
-    """A mandate given in one membership period. It ends with that period at the latest."""
+    """A mandate given in one membership period. It ends with that period at the latest.
+
+    ``took_over_at``: when its holder, a new legal representative, kept what the predecessor had left.
+    """
 
     id: str
     period_id: str
@@ -64,6 +67,7 @@ class Mandate:
     valid_until: datetime | None = None
     removed_at: datetime | None = None
     revocation: Revocation | None = None
+    took_over_at: datetime | None = None
 
     @property
     def ends_at(self) -> datetime | None:

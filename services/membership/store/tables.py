@@ -232,6 +232,7 @@ mandates = Table(
     Column("valid_until", Instant),
     Column("removed_at", Instant),
     Column("revocation", ValueJson(Revocation)),
+    Column("took_over_at", Instant),
     searched("searched_person", "name", "substr(subject, strpos(subject, ' ') + 1)"),
 )
 Index("ix_mandates_member_subject", mandates.c.member_id, mandates.c.subject)

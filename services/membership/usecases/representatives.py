@@ -6,6 +6,7 @@ from services.membership.domain.mandate_errors import (
 )
 from services.membership.domain.member import Member
 from services.membership.domain.revoking import revoke
+from services.membership.domain.takeover import take_over
 from services.membership.store import members
 from services.membership.usecases.member_news import tell_unit
 from services.membership.usecases.members import follow_handover
@@ -57,6 +58,14 @@ async def revoke_representative(
     await tell_unit(work, member, by, ["representative_removed"] if happened else [])
     await register.enter((member, happened))
     return member, mandate_of(member, mandate_id)
+
+
+async def complete_takeover(work: Work, member_id: str, by: Actor, expected: Expected) -> None:
+    """Record that a new legal representative keeps the mandates, addresses and webhooks that it has not ended."""
+    register = await lock_register(work)
+    member = await members.lock_member(work, member_id, expected)
+    take_over(member, subject_of(by), work.now)
+    await register.enter((member, ()))
 
 
 def mandate_of(member: Member, mandate_id: str) -> Mandate:

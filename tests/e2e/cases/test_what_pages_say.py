@@ -7,12 +7,13 @@ from typing import Any
 import pytest
 
 from deploy.embedded.association import CONDUCT, finding
-from deploy.embedded.caller import path_of
+from deploy.embedded.caller import if_match, path_of
 from deploy.embedded.member_list import invented_identifier
 from shared.kernel.actor import Role
 from tests.support.association import association
 from tests.support.eventually import eventually
 from tests.support.reader import Reader, page_of
+from tests.support.receiving import confirming, receiving
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -288,3 +289,59 @@ async def test_a_lawyer_of_both_sides_is_asked_who_has_agreed(suite: Suite) -> N
         await for_b.send(form, act, offer="2", text="王总已同意。")
         *_, accepted, settled = await story.docket(story.unit(B), dispute)
         assert (accepted["text"], settled["action"]) == ("王总已同意。", "settlement")
+
+
+async def test_a_buyer_keeps_or_ends_what_the_seller_has_left(suite: Suite) -> None:
+    async with association(suite, 1) as story:
+        (unit,) = story.units
+        seller, buyer = Reader.of_unit(suite, unit), Reader(suite, "buyer", member=unit)
+        path, page = f"/v1/members/{unit}", f"/members/{unit}"
+        mandate = {"kind": "entrusted", "name": "卖方律师", "scopes": ["all"]}
+        lawyer = await seller.api.post(
+            f"{path}/representatives", {**mandate, "subject": {"sub": "counsel"}}, 201
+        )
+        counsel = Reader(suite, "counsel", member=unit)
+        await counsel.api.post(f"{path}/invitations", {**mandate, "name": "律师助理"}, 201)
+        assert "Not for you: Remove the representative" in await counsel.text(page)
+        async with receiving(confirming) as receiver:
+            hook = await seller.api.post(
+                "/v1/webhook-endpoints", {"target_url": receiver.url("seller")}, 201
+            )
+        before = await seller.api.get(path)
+        assert "still has all powers" not in await seller.text(page)
+        change = {"legal_representative": "买方王总"}
+        await seller.api.ask("PATCH", path, change, headers=if_match(before), expect=200)
+
+        old = before["contact"]["legal_representative"]
+        warning = f"names 买方王总 as the legal representative, but {old} still has all powers"
+        for reader, place in (
+            (seller, "/"),
+            (counsel, page),
+            (Reader(suite, "first", Role.REGISTRAR), page),
+        ):
+            assert warning in await reader.text(place)
+            assert f"{old} can hand over" in await reader.text(place)
+        assert "买方王总" not in await Reader(suite).text(page)
+
+        successor = {"kind": "legal_representative", "name": "买方王总", "scopes": ["all"]}
+        invitation = await seller.api.post(f"{path}/invitations", successor, 201)
+        await buyer.api.post("/v1/claims", {"code": invitation["code"]}, 201)
+
+        async def is_known() -> bool:
+            return (await buyer.api.ask("GET", "/v1/webhook-endpoints")).is_success
+
+        await eventually(is_known)
+        assert "still has all powers" not in await buyer.text(page)
+        assert "You have taken over this unit" in await buyer.text("/")
+        assert "You have taken over this unit" not in await counsel.text("/")
+        await counsel.api.post(f"{path}/takeover", expect=403)
+        left = await buyer.text(f"{page}?do=takeover")
+        for one in ("卖方律师", "律师助理", hook["target_url"], before["contact"]["contact_email"]):
+            assert one in left
+        await buyer.send(page, f"POST {page_of(lawyer)[1:]}/removal")
+        assert "卖方律师" not in await buyer.text(f"{page}?do=takeover")
+        await buyer.send(page, f"POST members/{unit}/takeover")
+        assert "You have taken over this unit" not in await buyer.text("/")
+        again = {**successor, "name": "王总", "subject": {"sub": "buyer"}}
+        await buyer.api.post(f"{path}/representatives", again, 201)
+        assert "takeover" not in (await buyer.api.get(path))["allowed_actions"]

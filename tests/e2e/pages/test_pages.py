@@ -101,6 +101,7 @@ async def other_acts(they: Visitor) -> None:
 OTHERWISE = {
     "imports/{import_id}/claim-codes": "in a demonstration, imported members have representatives",
     "claim-codes": "in a demonstration, imported members have representatives",
+    "members/{member_id}/takeover": "the people of a demonstration keep their units",
     "documents": "other forms upload their files with it",
     "documents/{id}/erasure": "for a court order, by the API only",
     "oversight-reports/{id}/answer": "needs the authority's private key: `gongyue oversight`",

@@ -92,6 +92,7 @@ AUTHORITY: Mapping[str, Row] = {
     "list_mandates": whoever_is_signed_in(),
     "read_caller": whoever_is_signed_in(),
     "remove_representative": shown(full=200),
+    "complete_takeover": shown(full=200),
     "issue_claim_code": shown(registrar=201),
     "issue_claim_codes": hidden(registrar=201),
     "issue_missing_claim_codes": hidden(registrar=201),

@@ -59,6 +59,7 @@ OPTIONAL: list[Operation] = [
     ("membership", "appoint_representative"),
     ("membership", "remove_representative"),
     ("membership", "revoke_representative"),
+    ("membership", "complete_takeover"),
     ("notifications", "change_endpoint"),
     ("notifications", "delete_endpoint"),
     ("notifications", "rotate_secret"),

@@ -150,6 +150,12 @@ class MemberDetailsOut(MembershipRecordOut):
         CorrectionOut | None,
         Field(description="What waits for the agreement of another registrar."),
     ]
+    not_handed_over_by: Annotated[
+        str | None,
+        Field(
+            description="Who still has the mandate of the legal representative, although the register names another person."
+        ),
+    ] = None
 
 
 class MemberOut(View):
