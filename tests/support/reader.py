@@ -29,6 +29,10 @@ class Reader:
         """The legal representative of an imported unit."""
         return cls(suite, f"dev:{unit}", member=unit)
 
+    async def file(self, address: str) -> bytes:
+        """What a link on a page leads to."""
+        return (await self._http.get(address, headers=self._headers)).raise_for_status().content
+
     async def html(self, path: str, language: str = "en") -> str:
         """The main part of a page."""
         page = await self._http.get(f"/{language}{path}", headers=self._headers)

@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from deploy import verify
 from deploy.embedded.association import CONDUCT, finding
 from deploy.embedded.caller import if_match, path_of
 from deploy.embedded.member_list import invented_identifier
@@ -72,6 +73,9 @@ async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -
             assert "Not for you" not in await other.text(place)
         assert "可以办理的人：未提议、未附议的秘书。" in await she.text(page, "zh")
         assert "then it is late, but still possible" in await other.text("/")
+        unit = Reader.of_unit(suite, story.units[A])
+        (link,) = re.findall('href="([^"]+receipt.json)"', await unit.html(page))
+        assert verify.run(await unit.file(f"{path}/record"), [await unit.file(link)])[0]
         await other.api.post(f"{path}/promulgation", {})
         assert withheld(await she.api.get(path)) == {}
 
