@@ -21,6 +21,9 @@ def begun_with(act: Act, found: Mapping[str, Any], asked: Mapping[str, str]) -> 
     alleged = [e for e in entries if (e.get("details") or {}).get("allegations")]
     if kind == "opening" and alleged:
         return fields_of(alleged[-1]["details"])
+    if kind == "addendum":
+        editions = [e for e in entries if e.get("action") in ("publication", "addendum")]
+        return fields_of(editions[-1]["details"]) if editions else {}
     if kind == "findings" and alleged:
         count = len(alleged[-1]["details"]["allegations"])
         return {f"findings.{n}.allegation": n + 1 for n in range(count)}

@@ -16,7 +16,7 @@ from deploy.portal.app import Portal
 from deploy.portal.sign_in import MEMBER, TOKEN, SignIn
 from shared.contracts.amendments import ConventionDescribed
 from tests.support import proposal_requests as ballots
-from tests.support.case_stages import REPORTED, SAID
+from tests.support.case_stages import REPORTED, SAID, decided, do, officer
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.suite import code_of
 from tests.support.world import Who, World, peopled_world
@@ -24,7 +24,7 @@ from tests.support.world import Who, World, peopled_world
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 Json = dict[str, Any]
-Read = Callable[[str], Awaitable[str]]
+Read = Callable[..., Awaitable[str]]
 DAY = timedelta(days=1)
 OLDER = "This English text is older than the Chinese one"
 
@@ -37,16 +37,17 @@ async def world(postgres: TestPostgres) -> AsyncIterator[World]:
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
 async def read(world: World) -> AsyncIterator[Read]:
-    """Returns the words of a page, as the representative of the unit ``own`` sees it."""
+    """Returns the words of a page, by default as the representative of the unit ``own`` sees it."""
     api = httpx.AsyncClient(transport=httpx.ASGITransport(world.host), base_url=world.http.base_url)
     sign_in = SignIn(
         api, api, provider="", client_id="x", audience="x", url="http://x", roles_claim="roles"
     )
-    pages = Starlette(routes=Portal(api, list, ZONE, "http://x", sign_in).routes())
+    portal = Portal(api, lambda: [world.apps["cases"].openapi()], ZONE, "http://x", sign_in)
+    pages = Starlette(routes=portal.routes())
     async with api, httpx.AsyncClient(transport=httpx.ASGITransport(pages)) as visitor:
 
-        async def words(path: str) -> str:
-            cookie = f"{TOKEN}={world.bearer(Who.FULL)}; {MEMBER}={world.own}"
+        async def words(path: str, who: Who = Who.FULL) -> str:
+            cookie = f"{TOKEN}={world.bearer(who)}; {MEMBER}={world.own}"
             url = f"http://x/en{path.removeprefix('/v1')}"
             page = await visitor.get(url, headers={"Cookie": cookie})
             return striptags(page.raise_for_status().text)
@@ -120,6 +121,16 @@ async def test_a_change_in_chinese_keeps_the_english_text_and_marks_it_as_older(
     confirmed = {"provision_id": "art_8", "text": english, "reasons": "仍然适用。"}
     await secretary.post("/v1/convention/translations", confirmed, expect=201)
     assert await article() == (english, False)
+
+
+async def test_the_correction_of_a_result_begins_with_both_of_its_languages(
+    world: World, read: Read
+) -> None:
+    """From an empty form, a correction in Chinese would drop the English text and the summary."""
+    result = {"text": {"zh": "其结果。", "en": "Its result."}, "summary": {"zh": "其摘要。"}}
+    case = await do(officer(world, 1), await decided(world), "publication", result)
+    form = await read(f"{path_of(case)}?do=addendum", Who.CASE_OFFICER)
+    assert all(words in form for words in ("其结果。", "Its result.", "其摘要。"))
 
 
 async def test_an_article_that_a_vote_inserted_can_be_enforced(world: World) -> None:
