@@ -31,6 +31,20 @@ class Term:
         return date(year, month, day) + timedelta(days=self.days)
 
 
+@dataclass(frozen=True, slots=True)
+class Wait:
+    """A term that must be over before something takes effect. ``countries``: their days off move its last day."""
+
+    term: Term = Term()
+    countries: tuple[str, ...] = ()
+
+    def day_of_effect(self, start: date) -> date:
+        """The day after the last day, which belongs whole to those who can act. ``start`` itself if the term has no days."""
+        if self.term == Term():
+            return start
+        return working_day(self.term.last_day(start), self.countries) + timedelta(days=1)
+
+
 def civil_day(instant: datetime, zone: ZoneInfo) -> date:
     """The calendar day in ``zone`` at ``instant`` (which must have a time zone)."""
     return instant.astimezone(zone).date()
@@ -62,4 +76,11 @@ def next_working_day(day: date, country: str) -> date:
     """``day``, or the next working day if it is a day off."""
     while not _days_off(country).is_working_day(day):
         day += timedelta(days=1)
+    return day
+
+
+def working_day(day: date, countries: tuple[str, ...]) -> date:
+    """``day``, moved off the days off of each of ``countries``."""
+    for country in countries:
+        day = next_working_day(day, country)
     return day

@@ -110,7 +110,7 @@ async def withdraw(
 ) -> MemberOut:
     """A withdrawal needs no approval (Art. 28). The unit can name a later day.
 
-    Otherwise it takes effect at once, or at the end of a notice term if the rulebook has one.
+    Otherwise it takes effect at once, or on the day after a notice term if the rulebook has one.
     """
     await usecases.withdraw(
         desk.work, member_id, body.effective_on if body else None, desk.actor, expected

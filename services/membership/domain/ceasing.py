@@ -20,10 +20,10 @@ from services.membership.domain.particulars import check_name
 from services.membership.domain.period import AnnouncedEnding, Ending, Moment
 from shared.kernel.actor import Subject
 from shared.kernel.rulebook import Rulebook
-from shared.kernel.terms import Term
+from shared.kernel.terms import Wait
 
 OBJECTION_TERM = "ending.objection_term"
-NO_DAYS = Term()
+NO_DAYS = Wait()
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,7 +38,7 @@ class RegisteredAct:
     effective_on: date | None = None
     entered_by: Subject | None = None
     confirmed_by: Subject | None = None
-    objection_term: Term = NO_DAYS
+    objection_term: Wait = NO_DAYS
 
 
 def under_house_rules(act: RegisteredAct, rulebook: Rulebook) -> RegisteredAct:
@@ -46,7 +46,8 @@ def under_house_rules(act: RegisteredAct, rulebook: Rulebook) -> RegisteredAct:
     return replace(
         act,
         confirmed_by=None if rulebook.has_four_eyes else act.entered_by,
-        objection_term=rulebook.given_term(OBJECTION_TERM),  # too short ones were always refused
+        # too short terms were always refused
+        objection_term=Wait(rulebook.given_term(OBJECTION_TERM), rulebook.countries),
     )
 
 
@@ -116,7 +117,7 @@ def dissolve(
 
 
 def withdraw_in_writing(
-    unit: Member, ending_id: str, act: RegisteredAct, notice: Term, at: Moment
+    unit: Member, ending_id: str, act: RegisteredAct, notice: Wait, at: Moment
 ) -> tuple[Fact, ...]:
     """End a membership because the unit declared its withdrawal in a letter (Art. 28), after the term of ``notice``.
 
@@ -127,7 +128,7 @@ def withdraw_in_writing(
     unit.running(at.now)
     if any(not ending.is_by_registrar for ending in unit.waiting(Ending.WITHDRAWN)):
         raise HasWithdrawn
-    earliest = notice.last_day(at.today)
+    earliest = notice.day_of_effect(at.today)
     if act.effective_on is None or at.today <= act.effective_on < earliest:
         act = replace(act, effective_on=earliest)
     ending = _ending(ending_id, Ending.WITHDRAWN, act, at)
@@ -159,7 +160,7 @@ def _ending(id: str, kind: Ending, act: RegisteredAct, at: Moment) -> AnnouncedE
         raise ParticularsNotValid(problems)
     on = act.effective_on or at.today
     if on >= at.today:
-        on = max(on, act.objection_term.last_day(at.today))
+        on = max(on, act.objection_term.day_of_effect(at.today))
     return replace(
         AnnouncedEnding.from_day(id, kind, on, at),
         evidence=act.evidence,

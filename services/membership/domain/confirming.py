@@ -27,7 +27,7 @@ from services.membership.domain.period import (
 )
 from shared.kernel.actor import Subject
 from shared.kernel.lifecycle import Withheld, withheld_by
-from shared.kernel.terms import Term, start_of
+from shared.kernel.terms import Wait, start_of
 
 
 class EndingStatus(StrEnum):
@@ -46,7 +46,7 @@ class Confirmation:
     by: Subject
     reasons: str | None
     has_four_eyes: bool
-    objection_term: Term
+    objection_term: Wait
 
 
 def status_of(
@@ -107,7 +107,7 @@ def confirm(
     if not was_contested(unit) and ending.effective_on > at.today:
         unit.announce(confirmed, at)
         return (EndingNotified(confirmed, EndingStage.CONFIRMED),) if confirmed.reasons else ()
-    on = max(ending.effective_on, confirmation.objection_term.last_day(at.today))
+    on = max(ending.effective_on, confirmation.objection_term.day_of_effect(at.today))
     effective_at = at.now if on == at.today else start_of(on, at.zone)
     confirmed = replace(confirmed, effective_on=on, effective_at=effective_at)
     return (EndingNotified(confirmed, EndingStage.CONFIRMED), *unit.announce(confirmed, at))

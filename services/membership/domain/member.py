@@ -55,7 +55,7 @@ from services.membership.domain.period import (
 )
 from services.membership.domain.rules import ANNULMENT_RULES, OPENING_RULES, Opening
 from shared.kernel.actor import Scope, Subject
-from shared.kernel.terms import Term, start_of
+from shared.kernel.terms import Wait, start_of
 
 NOTHING_TO_TAKE_BACK = {
     Ending.WITHDRAWN: NoWithdrawalPending,
@@ -167,7 +167,7 @@ class Member:
         return (PeriodOpened(period_id, basis, application_id, day, at.register_version),)
 
     def announce_withdrawal(
-        self, ending_id: str, day: date | None, notice: Term, at: Moment
+        self, ending_id: str, day: date | None, notice: Wait, at: Moment
     ) -> tuple[Fact, ...]:
         """Withdraw on ``day``, or by default on the first day that the term of ``notice`` allows (Art. 28).
 
@@ -176,7 +176,7 @@ class Member:
         WithdrawalDayTooEarly.
         """
         self.running(at.now)
-        earliest = notice.last_day(at.today)
+        earliest = notice.day_of_effect(at.today)
         on = earliest if day is None else day
         if on < earliest:
             raise WithdrawalDayTooEarly(earliest_on=earliest.isoformat())

@@ -44,7 +44,7 @@ async def withdraw(
     member = await members.lock_member(work, member_id, expected)
     rulebook = await rulebook_in_force(work)
     happened = member.announce_withdrawal(
-        new_id("end"), effective_on, rulebook.term(WITHDRAWAL_TERM), register.moment
+        new_id("end"), effective_on, rulebook.wait(WITHDRAWAL_TERM), register.moment
     )
     on = next(f.effective_on for f in happened if isinstance(f, EndingAnnounced | PeriodEnded))
     await tell_unit(work, member, by, ["withdrawal"], on)
@@ -91,7 +91,7 @@ async def record_withdrawal(
     register = await lock_register(work)
     member = await members.lock_member(work, member_id, expected)
     rulebook = await rulebook_in_force(work)
-    notice, act = rulebook.term(WITHDRAWAL_TERM), under_house_rules(act, rulebook)
+    notice, act = rulebook.wait(WITHDRAWAL_TERM), under_house_rules(act, rulebook)
     happened = withdraw_in_writing(member, new_id("end"), act, notice, register.moment)
     await register.enter((member, happened))
 
@@ -118,7 +118,7 @@ async def confirm_ending(
     member = await _member_of(work, ending_id)
     rulebook = await rulebook_in_force(work)
     confirmation = Confirmation(
-        registrar, reasons, rulebook.has_four_eyes, rulebook.term(OBJECTION_TERM)
+        registrar, reasons, rulebook.has_four_eyes, rulebook.wait(OBJECTION_TERM)
     )
     happened = confirm(member, ending_id, confirmation, register.moment)
     await register.enter((member, happened))

@@ -48,8 +48,8 @@ async def test_confirmed_ending_takes_effect_by_itself_after_the_days_to_object(
     ending = await entered(office, unit)
     confirmed = await second_registrar(office).post(f"{ending}/confirmation")
     assert confirmed["status"] == "announced"
-    assert confirmed["effective_on"] == str(await office.today() + 10 * DAY)
-    await office.advance(9 * DAY)
+    assert confirmed["effective_on"] == str(await office.today() + 11 * DAY)
+    await office.advance(10 * DAY)
     assert await status_of(office, unit) == "member"
     await office.advance(1 * DAY)
     assert await status_of(office, unit) == "ceased"
@@ -62,12 +62,12 @@ async def test_late_confirmation_gives_the_days_to_object_anew(office: Office) -
     ending = await entered(office, unit)
     await office.advance(30 * DAY)
     confirmed = await second_registrar(office).post(f"{ending}/confirmation")
-    day = str(await office.today() + 10 * DAY)
+    day = str(await office.today() + 11 * DAY)
     assert confirmed["effective_on"] == day
     assert [(n["stage"], n["effective_on"]) for n in await notices(office)][1:] == [
         ("confirmed", day)
     ]
-    await office.advance(10 * DAY)
+    await office.advance(11 * DAY)
     assert await status_of(office, unit) == "ceased"
 
 
@@ -88,9 +88,9 @@ async def test_objection_stops_an_ending_until_a_registrar_decides_with_reasons(
     assert await status_of(office, unit) == "member"
     assert (await second.post(f"{ending}/confirmation", expect=422))["code"] == "reasons_missing"
     decided = await second.post(f"{ending}/confirmation", {"reasons": "已核实。"})
-    assert decided["effective_on"] == str(await office.today() + 10 * DAY)
+    assert decided["effective_on"] == str(await office.today() + 11 * DAY)
     assert (await notices(office))[-1]["reasons"] == "已核实。"
-    await office.advance(10 * DAY)
+    await office.advance(11 * DAY)
     assert await status_of(office, unit) == "ceased"
 
 
@@ -113,7 +113,7 @@ async def test_entering_an_ending_again_does_not_spare_the_reasons_after_an_obje
     assert refused["code"] == "reasons_missing"
     await office.advance(9 * DAY)
     await second_registrar(office).post(f"{again}/confirmation", {"reasons": "已核实。"})
-    await office.advance(9 * DAY)
+    await office.advance(10 * DAY)
     assert await status_of(office, unit) == "member"
     await office.advance(1 * DAY)
     assert await status_of(office, unit) == "ceased"
@@ -168,7 +168,7 @@ async def test_one_registrar_is_enough_if_the_rulebook_says_so_but_the_days_to_o
     unit = await office.member()
     await office.cease(unit, "dissolution")
     assert [notice["stage"] for notice in await notices(office)] == ["confirmed"]
-    await office.advance(9 * DAY)
+    await office.advance(10 * DAY)
     assert await office.announced(MemberEnded) == []
     await office.advance(1 * DAY)
     assert await status_of(office, unit) == "ceased"

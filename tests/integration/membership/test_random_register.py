@@ -16,7 +16,7 @@ from tests.integration.membership.office import DAY, Office, particulars_of
 from tests.support.register_rules import Said, UnitRules, on, renamings
 
 UNITS, STEPS = 30, 60
-OBJECTION_DAYS = 10
+OBJECTION_DAYS = 11  # ten whole days lie between the entry and its effect
 
 
 class Walk:

@@ -159,10 +159,10 @@ async def test_terms_come_from_the_rulebook_in_force(office: Office) -> None:
     assert kept["review_due_on"] == (today + 30 * DAY).isoformat()
     assert kept["review_basis"]["rulebook_version"] == 1
     problem = await office.withdraw(unit, today, expect=422)
-    assert problem["earliest_on"] == (today + 7 * DAY).isoformat()
+    assert problem["earliest_on"] == (today + 8 * DAY).isoformat()
     notice = await office.withdraw(unit)
     (announced,) = notice["details"]["announced_endings"]
-    assert announced["effective_on"] == (today + 7 * DAY).isoformat()
+    assert announced["effective_on"] == (today + 8 * DAY).isoformat()
 
 
 async def test_rulebook_applies_only_from_the_instant_at_which_it_is_in_force(

@@ -10,13 +10,13 @@ from services.membership.domain.particulars import Particulars
 from services.membership.domain.period import AccessionBasis, Cancellation, Moment
 from shared.kernel.actor import Scope, Subject
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
-from shared.kernel.terms import Term
+from shared.kernel.terms import Wait
 
 SHANGHAI = ZoneInfo("Asia/Shanghai")
 NOW = datetime(2026, 3, 10, 4, 0, tzinfo=UTC)
 TODAY = date(2026, 3, 10)
 HOUR, DAY = timedelta(hours=1), timedelta(days=1)
-AT_ONCE = Term()
+AT_ONCE = Wait()
 
 IDENTIFIER = "91110000600037341L"
 ANOTHER_IDENTIFIER = "91110108QTY458N227"

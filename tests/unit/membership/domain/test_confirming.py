@@ -12,18 +12,18 @@ from services.membership.domain.facts import EndingAnnounced, EndingNotified, En
 from services.membership.domain.member import Member
 from services.membership.domain.period import Ending, Objection, Reversal
 from shared.kernel.actor import Subject
-from shared.kernel.terms import Term
+from shared.kernel.terms import Term, Wait
 from tests.unit.membership.domain.examples import DAY, NOW, TODAY, member, moment
 
 FIRST, SECOND = Subject("issuer", "first"), Subject("issuer", "second")
-AGREED = Confirmation(SECOND, None, has_four_eyes=True, objection_term=Term(days=10))
+AGREED = Confirmation(SECOND, None, has_four_eyes=True, objection_term=Wait(Term(days=10)))
 OBJECTION = Objection("mem_1", "我单位仍在经营。")
 
 
 def dissolving(on: date | None = None) -> Member:
     """A unit whose dissolution the first registrar has entered."""
     unit = member()
-    act = RegisteredAct("2026-118", on, FIRST, objection_term=Term(days=10))
+    act = RegisteredAct("2026-118", on, FIRST, objection_term=Wait(Term(days=10)))
     dissolve(unit, "end_1", act, None, [], moment())
     return unit
 
@@ -39,12 +39,12 @@ def test_a_confirmation_in_time_keeps_the_announced_day() -> None:
     unit = dissolving()
     assert confirm(unit, "end_1", AGREED, moment(NOW + 9 * DAY)) == ()
     (ending,) = unit.pending
-    assert (ending.effective_on, ending.confirmed_by) == (TODAY + 10 * DAY, SECOND)
+    assert (ending.effective_on, ending.confirmed_by) == (TODAY + 11 * DAY, SECOND)
 
 
 def test_a_day_that_the_registrar_names_can_be_later_but_not_earlier_than_the_term_allows() -> None:
     days = [dissolving(TODAY + days * DAY).pending[0].effective_on for days in (0, 3, 40)]
-    assert days == [TODAY + 10 * DAY, TODAY + 10 * DAY, TODAY + 40 * DAY]
+    assert days == [TODAY + 11 * DAY, TODAY + 11 * DAY, TODAY + 40 * DAY]
 
 
 def test_an_ending_announced_without_a_registrar_takes_effect_unless_a_unit_objects() -> None:
@@ -57,7 +57,7 @@ def test_an_ending_announced_without_a_registrar_takes_effect_unless_a_unit_obje
     with_reasons = replace(AGREED, by=FIRST, reasons="已核实。")
     told, announced = confirm(unit, "end_1", with_reasons, moment(NOW + DAY))
     assert isinstance(told, EndingNotified)
-    assert announced == EndingAnnounced(Ending.DISSOLVED, TODAY + 11 * DAY)
+    assert announced == EndingAnnounced(Ending.DISSOLVED, TODAY + 12 * DAY)
 
 
 def test_only_a_merger_or_dissolution_in_effect_can_be_put_right() -> None:
@@ -65,7 +65,7 @@ def test_only_a_merger_or_dissolution_in_effect_can_be_put_right() -> None:
     reversal = Reversal("2026-119", FIRST)
     with pytest.raises(EndingNotInEffect):
         reverse(unit, "end_1", reversal, moment(), has_four_eyes=True)
-    unit.announce_withdrawal("end_2", None, Term(), moment(NOW, 2))
+    unit.announce_withdrawal("end_2", None, Wait(), moment(NOW, 2))
     with pytest.raises(EndingNotInEffect):
         reverse(unit, "end_2", reversal, moment(), has_four_eyes=True)
     with pytest.raises(NothingToConfirm):
@@ -75,7 +75,7 @@ def test_only_a_merger_or_dissolution_in_effect_can_be_put_right() -> None:
 def test_one_registrar_puts_an_ending_right_at_once_if_that_is_enough() -> None:
     unit = dissolving()
     confirm(unit, "end_1", AGREED, moment())
-    unit.apply_due(moment(NOW + 10 * DAY, 2))
+    unit.apply_due(moment(NOW + 11 * DAY, 2))
     later = moment(NOW + 12 * DAY, 3)
     _, told = reverse(unit, "end_1", Reversal("2026-119", FIRST), later, has_four_eyes=False)
     assert isinstance(told, EndingNotified)
@@ -85,6 +85,6 @@ def test_one_registrar_puts_an_ending_right_at_once_if_that_is_enough() -> None:
 
 def test_a_withdrawal_cannot_be_contested() -> None:
     unit = member()
-    unit.announce_withdrawal("end_1", TODAY + DAY, Term(), moment())
+    unit.announce_withdrawal("end_1", TODAY + DAY, Wait(), moment())
     with pytest.raises(EndingNotPending):
         object_to(unit, "end_1", OBJECTION, moment())

@@ -22,7 +22,7 @@ from services.membership.domain.lifecycle import MembershipStatus
 from services.membership.domain.member import Member
 from services.membership.domain.period import Ending, EndingOutcome, Moment
 from shared.kernel.actor import Scope
-from shared.kernel.terms import Term
+from shared.kernel.terms import Term, Wait
 from tests.unit.membership.domain.examples import (
     AT_ONCE,
     CHAIR,
@@ -82,11 +82,11 @@ def test_a_withdrawal_cannot_take_effect_on_a_past_day() -> None:
 
 
 def test_a_notice_term_in_the_rulebook_delays_the_earliest_day() -> None:
-    unit, ten_days = member(), Term(days=10)
+    unit, ten_days = member(), Wait(Term(days=10))
     with pytest.raises(WithdrawalDayTooEarly):
         unit.announce_withdrawal("end_1", IN_A_WEEK, ten_days, moment())
     assert unit.announce_withdrawal("end_1", None, ten_days, moment()) == (
-        EndingAnnounced(Ending.WITHDRAWN, date(2026, 3, 20)),
+        EndingAnnounced(Ending.WITHDRAWN, date(2026, 3, 21)),
     )
 
 
