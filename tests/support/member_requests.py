@@ -45,6 +45,11 @@ async def resubmit_application(world: World) -> Request:
     return post(f"{path_of(made)}/resubmission", Who.APPLICANT, completed())
 
 
+async def name_successor(world: World) -> Request:
+    json = {"legal_representative": "王强", "subject": {"sub": "wang.qiang"}}
+    return post(f"{path_of(await world.application())}/succession", Who.APPLICANT, json)
+
+
 async def file_mandate(world: World) -> Request:
     made = await world.application()
     json = {"name": "李敏", "subject": {"sub": "li.min"}, "valid_from": "2026-01-01T00:00:00Z"}
@@ -291,6 +296,7 @@ MEMBER_REQUESTS = (
     read_application,
     return_application,
     resubmit_application,
+    name_successor,
     file_mandate,
     approve_application,
     refuse_application,

@@ -55,7 +55,8 @@ async def issue_claim_code(
 ) -> ClaimCodeOut:
     """The code is shown once and works once, after a second registrar has released it (house rule `organ.four_eyes`).
 
-    If the member has a representative who can act for it, reasons are required, and the member gets a notice at once.
+    If the member has a representative who can act for it, reasons are required, and the member gets a notice at once. The
+    code stops working if the register gets another legal representative, so enter a new name first.
     """
     lifetime, reasons = desk.settings.claim_code_lifetime, body.reasons if body else None
     issued, code = await usecases.issue_claim_code(
@@ -170,7 +171,7 @@ def _named(row: Row[Any]) -> NamedRepresentativeOut:
     return NamedRepresentativeOut.from_row(
         row,
         object="named_representative",
-        name=row.legal_representative,
+        name=row.addressee or row.legal_representative,
         email=row.subject.sub,
         appointed_at=row.used_at,
     )

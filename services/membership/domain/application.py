@@ -1,7 +1,7 @@
 """An application to accede, from its submission to the signed instrument of accession."""
 
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, datetime
 from enum import StrEnum
 from zoneinfo import ZoneInfo
@@ -13,6 +13,7 @@ from services.membership.domain.errors import (
     HandlerIsParty,
     MissingItemsUnnamed,
     NotEntitledToSign,
+    NothingChanged,
     NotTheApplicant,
     ReasonsMissing,
     RulesNotAccepted,
@@ -226,6 +227,24 @@ class Application:
         self.legal_representative_subject = legal_representative_subject
         self.accepts_rules = accepts_rules
         self.remark = remark
+        self.version += 1
+
+    def name_successor(self, by: Subject, name: str, subject: Subject, review_due_on: date) -> None:
+        """Replace the legal representative. An approval was given for the former one, so its review begins again.
+
+        Raises NotTheApplicant, HandledByRepresentative or NothingChanged.
+        """
+        status = APPLICATION.after(self.status, ApplicationAction.SUCCESSION)
+        check_is_applicant(self, by)
+        check_did_not_handle(self, subject)
+        particulars = replace(self.particulars, legal_representative=name)
+        if (particulars, subject) == (self.particulars, self.legal_representative_subject):
+            raise NothingChanged
+        if status is not self.status:
+            self.review_due_on, self.reminded_at = review_due_on, None
+            self.decided_by = self.decided_at = self.signature_due_on = None
+        self.status, self.particulars = status, particulars
+        self.legal_representative_subject = subject
         self.version += 1
 
     def file_mandate(self, by: Subject, mandate: EntrustedMandate) -> None:

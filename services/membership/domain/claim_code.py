@@ -3,7 +3,7 @@
 import hashlib
 from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import date, datetime
 
 from services.membership.domain.facts import Fact
 from services.membership.domain.mandate import Appointment
@@ -41,6 +41,8 @@ class ClaimCode:
 
     ``subject``: the person whom the list of members named by address. Nobody has the text of this code: its release redeems
     it for that person. ``refusal``: why it did not.
+
+    ``addressee``: the legal representative on the register when a registrar issued the code. The first releases did not record it.
     """
 
     id: str
@@ -57,6 +59,7 @@ class ClaimCode:
     invitation: Appointment | None = None
     subject: Subject | None = None
     refusal: str | None = None
+    addressee: str | None = None
 
     def redeem(self, by: Subject, now: datetime) -> None:
         """Mark the code as used. Raises the refusals of ``REDEMPTION_RULES``."""
@@ -77,12 +80,20 @@ def appoint_named(code: ClaimCode, member: Member, mandate_id: str, at: Moment) 
         member.running(at.now)
         if is_represented(member, at.now):
             raise ClaimCodeNotValid(reason="represented")
+        name = addressee_of(code, member, at.today)
         code.redeem(code.subject, at.now)
     except Refusal as refusal:
         code.refusal = str(refusal.facts.get("reason", refusal.code))
         return ()
-    name = row_of(at.today, member.particulars).particulars.legal_representative
     return member.claim(mandate_id, code.subject, name, at.now)
+
+
+def addressee_of(code: ClaimCode, member: Member, today: date) -> str:
+    """The legal representative on the register. Raises ClaimCodeNotValid if the code was issued for another one."""
+    name = row_of(today, member.particulars).particulars.legal_representative
+    if code.addressee not in (None, name):
+        raise ClaimCodeNotValid(reason="representative_changed")
+    return name
 
 
 def is_represented(member: Member, now: datetime) -> bool:

@@ -23,6 +23,7 @@ class ApplicationAction(StrEnum):
 
     RETURNING = "returning"
     RESUBMISSION = "resubmission"
+    SUCCESSION = "succession"
     MANDATE = "mandate"
     APPROVAL = "approval"
     REFUSAL = "refusal"
@@ -68,6 +69,7 @@ APPLICATION = Lifecycle("application", _S.SUBMITTED,
     # action          from                           to           by
     (_A.RETURNING,    "submitted",                   "returned",  "registrar"),
     (_A.RESUBMISSION, "returned",                    "submitted", "applicant"),
+    (_A.SUCCESSION,   "submitted approved",          "submitted", "applicant"),
     (_A.MANDATE,      "submitted returned approved", "",          "applicant"),
     (_A.APPROVAL,     "submitted",                   "approved",  "registrar"),
     (_A.REFUSAL,      "submitted returned",          "refused",   "registrar"),

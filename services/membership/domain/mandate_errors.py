@@ -75,7 +75,8 @@ class ClaimCodeNotValid(Conflict):
     """The code was used, replaced or not released, or it has expired, or its inviter can no longer act for the member.
 
     ``reason`` is ``used``, ``superseded``, ``expired``, ``not_released`` or ``inviter_left``. A code that is not released can be used as soon as a second registrar has released it.
-    ``represented``: the member has got a representative since the code was issued.
+    ``represented``: the member has got a representative since the code was issued. ``representative_changed``: the register names
+    another legal representative than at that time.
     """
 
     zh = "该代码已被使用、被替代、已过期、尚未放行，或者邀请人已无授权。"
@@ -91,6 +92,10 @@ class ClaimCodeNotValid(Conflict):
             "该认领码尚待另一名登记人员放行。", "Another registrar must release this code first."
         ),
         "represented": Text("该单位已有代表。", "The unit has a representative."),
+        "representative_changed": Text(
+            "签发该代码后，该单位的法定代表人已变更。请向登记人员索取新的认领码。",
+            "The unit has another legal representative than when this code was issued. Ask a registrar for a new code.",
+        ),
         "inviter_left": Text(
             "邀请人已不能代表该单位。", "The person who invited you can no longer act for the unit."
         ),

@@ -160,6 +160,10 @@ _HAS_CODE = exists().where(
     claim_codes.c.invitation.is_(None),
     claim_codes.c.refusal.is_(None),
     claim_codes.c.expires_at > NOW,
+    or_(
+        claim_codes.c.addressee.is_(None),
+        claim_codes.c.addressee == particulars.c.legal_representative,
+    ),
     or_(_IS_NAMED, ~bindparam("also_again", type_=Boolean)),
 )
 _UNREPRESENTED = (

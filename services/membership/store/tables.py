@@ -255,6 +255,7 @@ claim_codes = Table(
     Column("invitation", ValueJson(Appointment)),
     Column("subject", SubjectText),
     Column("refusal", String(40)),
+    Column("addressee", Text),
 )
 
 register_head = Table(

@@ -8,6 +8,7 @@ from typing import Any
 from sqlalchemy import Row
 
 from services.membership.domain.application import (
+    REVIEW_TERM,
     SIGNATURE_TERM,
     Application,
     ClosingReason,
@@ -106,6 +107,26 @@ async def resubmit_application(
         accepts_rules=accepts_rules,
         remark=remark,
     )
+    await applications.save_application(work, application)
+    await tell_registrars(work, application, "resubmitted")
+    return application
+
+
+async def name_successor(
+    work: Work,
+    application_id: str,
+    applicant: Actor,
+    name: str,
+    subject: Subject,
+    expected: Expected,
+) -> Application:
+    """Replace the legal representative before the instrument is signed. A registrar reviews the application with the new one."""
+    application = await _locked_application(work, application_id, applicant, expected)
+    checked = Particulars.checked(
+        **asdict(application.particulars) | {"legal_representative": name}
+    )
+    due_on = (await rulebook_in_force(work)).last_day(REVIEW_TERM, work.today)
+    application.name_successor(subject_of(applicant), checked.legal_representative, subject, due_on)
     await applications.save_application(work, application)
     await tell_registrars(work, application, "resubmitted")
     return application

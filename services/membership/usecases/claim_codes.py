@@ -13,6 +13,7 @@ from sqlalchemy import Row
 from services.membership.domain.capacity import may_act
 from services.membership.domain.claim_code import (
     ClaimCode,
+    addressee_of,
     appoint_named,
     check_release,
     check_still_needed,
@@ -61,7 +62,7 @@ async def issue_claim_code(
             raise ReasonsMissing
         await work.announce(MemberClaimCodeIssued(member_id=member_id, reasons=reasons))
     await claim_codes.supersede(work, [member_id])
-    (issued,) = await _issue(work, [member_id], registrar, lifetime, reasons)
+    (issued,) = await _issue(work, _addressees(work, [member]), registrar, lifetime, reasons)
     return issued
 
 
@@ -89,7 +90,8 @@ async def issue_claim_codes(
         raise AllRepresented
     if ends_earlier:
         await claim_codes.supersede(work, [unit.id for unit in units])
-    issued = await _issue(work, [unit.id for unit in units], registrar, lifetime)
+    addressees = {unit.id: unit.legal_representative for unit in units}
+    issued = await _issue(work, addressees, registrar, lifetime)
     return list(zip(units, issued, strict=True))
 
 
@@ -114,7 +116,7 @@ async def name_representatives(
         return
     issued = await _issue(
         work,
-        list(people),
+        _addressees(work, [known[id] for id in people]),
         job.requested_by,
         lifetime,
         subjects=people,
@@ -187,7 +189,7 @@ async def claim_membership(
     mandate_id = new_id("rep")
     check_still_needed(claimed, member, work.now)
     if claimed.invitation is None:
-        known = row_of(work.today, member.particulars).particulars.legal_representative
+        known = addressee_of(claimed, member, work.today)
         happened = member.claim(mandate_id, claimer, name or known, work.now)
     else:
         if not may_act(member, claimed.issued_by, Scope.ALL, work.now):
@@ -202,9 +204,13 @@ async def claim_membership(
     return member, given
 
 
+def _addressees(work: Work, units: Sequence[Member]) -> dict[str, str]:
+    return {u.id: row_of(work.today, u.particulars).particulars.legal_representative for u in units}
+
+
 async def _issue(
     work: Work,
-    member_ids: Sequence[str],
+    addressees: Mapping[str, str],
     registrar: Subject,
     lifetime: timedelta,
     reasons: str | None = None,
@@ -213,12 +219,13 @@ async def _issue(
 ) -> list[IssuedCode]:
     """Issue codes that are released together. The rulebook says whether a second registrar must do it.
 
-    ``subjects``: the people who get them, by member id, if they are known. ``batch_id``: None for a new batch.
+    ``addressees``: the names of the legal representatives, by member id. ``subjects``: their accounts, if they are known.
+    ``batch_id``: None for a new batch.
     """
     needs_release = (await rulebook_in_force(work)).has_four_eyes
-    ids = [new_id("clm") for _ in member_ids]
+    ids = [new_id("clm") for _ in addressees]
     issued = []
-    for code_id, member_id in zip(ids, member_ids, strict=True):
+    for code_id, member_id in zip(ids, addressees, strict=True):
         text = _new_code()
         code = ClaimCode(
             code_id,
@@ -231,6 +238,7 @@ async def _issue(
             expires_at=work.now + lifetime,
             released_by=None if needs_release else registrar,
             subject=subjects.get(member_id),
+            addressee=addressees[member_id],
         )
         issued.append((code, text))
     await claim_codes.save_codes(work, *(code for code, _ in issued))

@@ -78,6 +78,8 @@ async def apply_in_vain(they: Visitor) -> None:
     await they.attach("Add a document", "licence.pdf", "application/pdf", b"%PDF-1.7")
     agent = {"name": "李娜", "subject.sub": "dev:agent", "valid_from": "2026-01-01T09:00"}
     await they.do("File a mandate", agent)
+    successor = {"legal_representative": "王强", "subject.sub": "dev:wang"}
+    await they.do("Name another legal representative", successor)
     await they.become("registrar")
     await they.open(applications[0])
     await they.do("Close", {"reasons": "单位已撤销。"})

@@ -59,6 +59,7 @@ AUTHORITY: Mapping[str, Row] = {
     "list_application_documents": hidden(applicant=200, legal=200, registrar=200),
     "download_application_document": hidden(applicant=200, legal=200, registrar=200),
     "file_mandate": hidden(applicant=200, legal=403, registrar=403),
+    "name_successor": hidden(applicant=200, legal=403, registrar=403),
     "retract_application": hidden(applicant=200, legal=403, registrar=403),
     "sign_instrument": hidden(legal=200, applicant=403, registrar=403),
     # a member's own data, its representatives, and its exit

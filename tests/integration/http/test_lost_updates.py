@@ -51,6 +51,7 @@ REQUIRED: list[Operation] = [
 ]
 OPTIONAL: list[Operation] = [
     ("membership", "resubmit_application"),
+    ("membership", "name_successor"),
     ("membership", "file_mandate"),
     ("membership", "sign_instrument"),
     ("membership", "retract_application"),

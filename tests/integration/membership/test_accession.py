@@ -290,7 +290,7 @@ async def test_allowed_actions_depend_on_the_caller(office: Office) -> None:
     unit = office.unit()
     application = await office.apply(unit)
     path = path_of(application)
-    assert application["allowed_actions"] == ["mandate", "retraction"]
+    assert application["allowed_actions"] == ["succession", "mandate", "retraction"]
     assert (await office.chair(unit).get(path))["allowed_actions"] == []
     assert (await office.registrar.get(path))["allowed_actions"] == [
         "returning",
@@ -300,7 +300,11 @@ async def test_allowed_actions_depend_on_the_caller(office: Office) -> None:
     ]
     await office.app.as_("stranger").get(path, expect=404)
     await office.handle(application, "approval")
-    assert (await office.liaison(unit).get(path))["allowed_actions"] == ["mandate", "retraction"]
+    assert (await office.liaison(unit).get(path))["allowed_actions"] == [
+        "succession",
+        "mandate",
+        "retraction",
+    ]
     assert (await office.chair(unit).get(path))["allowed_actions"] == ["instrument"]
     assert (await office.registrar.get(path))["allowed_actions"] == ["closing"]
 

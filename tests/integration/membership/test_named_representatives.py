@@ -13,6 +13,7 @@ from tests.integration.membership.office import DAY, Json, Office, Unit, facts
 from tests.integration.membership.test_claim_codes import claim, second_registrar
 from tests.integration.membership.test_imports import COLUMNS, a_list, report
 from tests.integration.membership.test_reactions import one_registrar_decides
+from tests.integration.membership.test_successors import enter_successor
 from tests.support.suite import ISSUER
 
 
@@ -175,3 +176,13 @@ async def test_a_dry_run_shows_the_addresses(office: Office) -> None:
     assert row["entry"]["representative_email"] == "zhang@unit.example"
     assert (await office.import_file(a_list(office.unit()), dry_run=True))["status"] == "checked"
     assert "representative_email" not in COLUMNS
+
+
+async def test_the_address_of_a_former_legal_representative_is_not_appointed(
+    office: Office,
+) -> None:
+    await office.import_file(naming({office.unit(): "zhang@unit.example"}))
+    (unit,) = await office.public.pages("/v1/members")
+    await enter_successor(office, unit["id"])
+    assert (await release(office))["not_appointed"][0]["reason"] == "representative_changed"
+    assert await can_act(office, "zhang@unit.example") == 0

@@ -67,7 +67,7 @@ class NotAppointedOut(View):
         Field(
             description="`represented`: the member has a representative. `not_member`: it has left. `superseded`: another list or"
             " a claim code came later. `expired`: the release came too late. `claimed_by_issuer`: a registrar named or released"
-            " themselves."
+            " themselves. `representative_changed`: the register has another legal representative than the list had."
         ),
     ]
 

@@ -59,9 +59,17 @@ WHILE_TRAVELLING = EntrustedMandate("李四", DEPUTY, NOW - DAY, NOW + DAY)
 
 def test_each_status_allows_these_actions() -> None:
     assert {status.value: APPLICATION.allowed(status) for status in ApplicationStatus} == {
-        "submitted": ["returning", "mandate", "approval", "refusal", "retraction", "closing"],
+        "submitted": [
+            "returning",
+            "succession",
+            "mandate",
+            "approval",
+            "refusal",
+            "retraction",
+            "closing",
+        ],
         "returned": ["resubmission", "mandate", "refusal", "retraction", "closing"],
-        "approved": ["mandate", "instrument", "retraction", "closing"],
+        "approved": ["succession", "mandate", "instrument", "retraction", "closing"],
         "refused": [],
         "acceded": [],
         "retracted": [],

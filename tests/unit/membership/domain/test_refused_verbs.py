@@ -85,6 +85,9 @@ def _file_mandate(applied: Application, by: Subject, data: st.DataObject) -> Non
 APPLICATION_VERBS: dict[ApplicationAction, ApplicationVerb] = {
     A.RETURNING: lambda applied, by, data: applied.return_to_applicant(by, [data.draw(TEXTS)]),
     A.RESUBMISSION: _resubmit,
+    A.SUCCESSION: lambda applied, by, data: applied.name_successor(
+        by, "王强", data.draw(PEOPLE), TODAY
+    ),
     A.MANDATE: _file_mandate,
     A.APPROVAL: lambda applied, by, data: applied.approve(by, NOW, TODAY),
     A.REFUSAL: _refuse,
