@@ -274,11 +274,13 @@ async def test_replay_of_one_aggregate_starts_at_a_sequence_number(
     unit = await member_with_changes(office)
     heard = await replayed(office, missing=unit.member_id, sequence_from=3)
     assert [e.type.split(".", 1)[1] for e in heard] == [
-        "member.ending_announced.v1",
-        "member.ending_retracted.v1",
-        "member.particulars_changed.v1",
+        *("member.change_declared.v1", "member.ending_announced.v1"),
+        *("member.change_declared.v1", "member.ending_retracted.v1"),
+        *("member.change_declared.v1", "member.particulars_changed.v1"),
     ]
-    assert [(int(e.sequence), int(e.follows or 0)) for e in heard] == [(3, 2), (4, 3), (5, 4)]
+    assert [(int(e.sequence), int(e.follows or 0)) for e in heard] == [
+        (n, n - 1) for n in range(3, 9)
+    ]
 
 
 async def test_replay_request_to_another_publisher_is_ignored(office: Office) -> None:
