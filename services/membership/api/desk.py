@@ -29,6 +29,7 @@ from services.membership.api.schemas.members import (
 from services.membership.api.schemas.representatives import RepresentativeOut, RevocationOut
 from services.membership.domain.application import Application
 from services.membership.domain.capacity import (
+    may_remove,
     open_on_application,
     open_to,
     withheld_on_application,
@@ -297,11 +298,11 @@ class MembershipDesk(Desk):
     ) -> tuple[list[str], Withheld]:
         by = self.own_subject
         if self.actor.has(Role.REGISTRAR):
-            action = "revocation"
             withheld = withheld_revocation(mandate, by, has_four_eyes=self._has_four_eyes)
-        else:
-            action, withheld = "removal", withheld_on_mandate(member, mandate, by, now)
-        return [] if withheld else [action], withheld
+            return [] if withheld else ["revocation"], withheld
+        if may_remove(member, mandate, by, now):
+            return ["removal"], {}
+        return [], withheld_on_mandate(member, mandate, by, now)
 
 
 CurrentDesk = Annotated[MembershipDesk, FromRequest(MembershipDesk)]

@@ -22,6 +22,7 @@ from services.membership.domain.mandate import Mandate, MandateKind
 from services.membership.domain.member import Member
 from services.membership.domain.takeover import awaits_takeover
 from shared.kernel.actor import Scope, Subject
+from shared.kernel.errors import Refusal
 from shared.kernel.lifecycle import Withheld, withheld_by
 
 
@@ -100,6 +101,15 @@ def withheld_on_member(member: Member, registrar: Subject, *, has_four_eyes: boo
     entered_by = member.correction.entered_by if member.correction else None
     action = MemberAction.CORRECTION_CONFIRMATION
     return withheld_from_author(action, entered_by, registrar, has_four_eyes=has_four_eyes)
+
+
+def may_remove(member: Member, mandate: Mandate, by: Subject, now: datetime) -> bool:
+    """True if the representative ``by`` can end this mandate now."""
+    try:
+        member.removable(mandate.id, now, by)
+    except Refusal:
+        return False
+    return True
 
 
 def withheld_on_mandate(member: Member, mandate: Mandate, by: Subject, now: datetime) -> Withheld:

@@ -187,8 +187,7 @@ class ExtensionOut(View):
 class ProposalOut(View):
     """A proposal and its ballot. Nothing about the votes is shown before the ballot closes.
 
-    `due_at` is the end of the current stage: the term for support, the notice, the voting period or the term for the
-    promulgation.
+    `due_at` ends the current stage: the term for support, the notice, the voting period or the term for the promulgation.
     """
 
     model_config = shown(
