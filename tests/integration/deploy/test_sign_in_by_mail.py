@@ -3,6 +3,7 @@
 from pathlib import Path
 
 import httpx
+import jwt
 import pytest
 from pydantic import SecretStr
 from starlette.applications import Starlette
@@ -80,6 +81,19 @@ async def test_an_officer_signs_in_behind_the_gateway(tmp_path: Path) -> None:
     )
     officer = Actor(Subject(SUITE.issuer, LI), frozenset({Role.SECRETARY}))
     assert await verifier.verify(token) == officer
+
+
+async def test_an_officer_who_is_named_twice_has_the_roles_of_both_entries(tmp_path: Path) -> None:
+    officers = f"{LI} secretary, wang@association.cn registrar, {LI.upper()} registrar"
+    suite = SUITE.model_copy(update={"officers": officers})
+    async with mailbox() as mails:
+        gateway = seen_from_outside(create_provider(tmp_path / "key.json", suite, mail(mails.url)))
+        async with httpx.AsyncClient(transport=gateway, base_url=URL, follow_redirects=True) as li:
+            form = (await li.get("/sign-in?to=/livez")).url
+            await li.post(form, data={"address": LI})
+            await li.post(form, data={"code": str(mails.to(LI)[0]["Subject"])[:9]})
+            claims = jwt.decode(li.cookies[TOKEN], options={"verify_signature": False})
+    assert sorted(claims["roles"]) == ["registrar", "secretary"]
 
 
 async def test_it_does_not_start_without_a_mail_server(tmp_path: Path) -> None:
