@@ -64,7 +64,8 @@ class ImportOut(View):
     left_out: Annotated[
         list[str],
         Field(
-            description="What was not read: sheets of a workbook that have values, and columns, by name or place (`#3`)."
+            description="What was not read: sheets of a workbook that have values, columns by name or place (`#3`), and rows"
+            " that are no units by their line and words (`31: 合计 29`)."
         ),
     ]
     columns: Annotated[
@@ -179,7 +180,8 @@ async def import_members(
     be imported again to correct addresses.
 
     With `has_changes`, the list is one from `GET /v1/members` as a spreadsheet, in which particulars were changed. Its columns
-    `id` or `identifier` name the members. A dry run shows the old and the new values. The changes are valid from today.
+    `id` or `identifier` name the members. A dry run shows the old and the new values. The changes are valid from today. A row
+    with another identifier, first day or last day is refused: these need a correction or an ending.
     """
     file = await request.body()
     import_id = await store.add_import(

@@ -102,6 +102,14 @@ def day_in(text: str) -> date | None:
     return possible.pop() if len(third) == 4 and len(possible) == 1 else None
 
 
+def may_mean(text: str, day: date) -> bool:
+    """Whether ``text`` can be ``day``. A spreadsheet program saves days in its own form, such as 3/9/05."""
+    if (certain := day_in(text)) is not None:
+        return certain == day
+    numbers = sorted(int(digits) for digits in re.findall(r"[0-9]{1,4}", text))
+    return numbers in [sorted((year, day.month, day.day)) for year in (day.year, day.year % 100)]
+
+
 def _day(*parts: str | int) -> date | None:
     try:
         year, month, day = map(int, parts)

@@ -1,15 +1,17 @@
 """Read a member list that came back with changes: which particulars of which members are new.
 
-The columns are those of the list that ``GET /v1/members`` gives out. The others are left out.
+The columns are those of the list that ``GET /v1/members`` gives out. The others are left out. A row is refused if it
+changes the identifier or the days of a membership, because these need a second registrar.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from services.membership.domain.cells import Cell, known_sectors, text_of
+from services.membership.domain.cells import Cell, known_sectors, may_mean, text_of
 from services.membership.domain.columns import NAME_CONFIRMED, Table
 from services.membership.domain.errors import Problem
+from services.membership.domain.member import Member
 from services.membership.domain.member_list import OPTIONAL
 from services.membership.domain.particulars import Particulars
 from shared.kernel.credit_code import normalised
@@ -21,9 +23,14 @@ CHANGEABLE = (
 VERSION, VERSION_MARK = "version", "v"
 """The column with the version of each member when the list was made, and how its values begin."""
 
-READ = ("id", "identifier", VERSION, NAME_CONFIRMED, *CHANGEABLE)
+FIXED = ("identifier", "acceded_on", "ceased_on")
+"""The columns that a list cannot change."""
+
+READ = ("id", *FIXED, VERSION, NAME_CONFIRMED, *CHANGEABLE)
 
 SEPARATOR = "; "
+NEEDS_CORRECTION = "a list cannot change this: correct the entry of the member"
+NEEDS_ENDING = "a list cannot change this: record the ending of the member"
 TWICE = "this unit is twice in the file"
 
 
@@ -41,7 +48,7 @@ class ListedUnit:
     """A row: the ``id`` or ``identifier`` of a member, and the values of its particulars in the list.
 
     ``version``: that of the member when the list was made, as text. Empty if the list does not say. ``found``: what the row
-    changed in the member when it was checked.
+    changed in the member when it was checked. ``fixed``: what the row says in the columns of ``FIXED``.
     """
 
     line: int
@@ -52,6 +59,7 @@ class ListedUnit:
     problems: tuple[Problem, ...] = ()
     found: tuple[ListedChange, ...] = ()
     name_confirmed: str = ""
+    fixed: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def unit(self) -> str:
@@ -79,9 +87,19 @@ def listed_units(table: Table, sectors: Mapping[str, str]) -> Iterator[ListedUni
         yield unit
 
 
-def read_in(table: Table) -> Sequence[str]:
-    """The columns that say something. Where there is an ``id``, the identifier does not."""
-    return [name for name in READ if name != "identifier" or "id" not in table.meanings]
+def unchangeable(unit: ListedUnit, member: Member) -> Iterator[Problem]:
+    """Where the row has another identifier, first day or last day than the register.
+
+    An empty cell says nothing: the unit can have left since the list was made.
+    """
+    identifier, first, last = (unit.fixed.get(name) for name in FIXED)
+    if identifier and normalised(identifier) != member.identifier:
+        yield Problem("identifier", NEEDS_CORRECTION)
+    if first and not any(may_mean(first, period.opened_on) for period in member.periods):
+        yield Problem("acceded_on", NEEDS_CORRECTION)
+    endings = (*member.pending, *(period.ended for period in member.periods if period.ended))
+    if last and not any(may_mean(last, ending.effective_on) for ending in endings):
+        yield Problem("ceased_on", NEEDS_ENDING)
 
 
 def changes_of(known: Particulars, values: Mapping[str, Any]) -> list[ListedChange]:
@@ -138,4 +156,5 @@ def _listed(line: int, cells: Mapping[str, Cell], sectors: Mapping[str, str]) ->
         values,
         tuple(problems),
         name_confirmed=keys.get(NAME_CONFIRMED, ""),
+        fixed={name: keys[name] for name in FIXED if name in keys},
     )

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache
 
 from services.membership.domain.cells import Cell, NumberedCells, plain
@@ -54,17 +54,22 @@ NAMES = {
 ENOUGH = 2
 """The number of known names that make a row the header."""
 MOST_ABOVE = 20
+MOST_NOTES, NOTE_LENGTH = 50, 200
 
 MEMBER_ABOVE = "a unit stands above the column names"
 DUPLICATE = "duplicate column"
 
 _NOTE = re.compile(r"[(（\[【].*?[)）\]】]")
+_BEGINS_NOTE = re.compile(
+    r"(合\s*计|总\s*计|小\s*计|共\s*计|备注|注|说明|(制表|填表|审核)(人|日期|单位)?|total|notes?|prepared by)\s*([:：]|$)",
+    re.IGNORECASE,
+)
 
 
 @dataclass(frozen=True, slots=True)
 class Table:
     """The part of a file that is a list. ``names``: its column names as in the file. ``meanings``: the column of ``NAMES`` that
-    each one means, or an empty text.
+    each one means, or an empty text. ``notes``: the line and the words of the rows that are no units, such as a sum.
     """
 
     line: int
@@ -72,6 +77,7 @@ class Table:
     meanings: Sequence[str]
     rows: Sequence[NumberedCells]
     problems: tuple[Problem, ...] = ()
+    notes: Sequence[str] = ()
 
     def named(self) -> dict[str, str]:
         """The name in the file of each known column."""
@@ -123,7 +129,29 @@ def found_table(rows: Sequence[NumberedCells]) -> Table:
     ]
     if any(_has_identifier(cells) for _, cells in rows[:place]):
         problems.append(Problem(None, MEMBER_ABOVE))
-    return Table(line, names, meanings, rows[place + 1 :], tuple(problems))
+    return _without_notes(Table(line, names, meanings, rows[place + 1 :], tuple(problems)))
+
+
+def _without_notes(table: Table) -> Table:
+    """Rows beyond ``MOST_NOTES`` stay, and are refused: so many notes are a mistake."""
+    rows: list[NumberedCells] = []
+    notes: list[str] = []
+    for line, cells in table.rows:
+        if len(notes) < MOST_NOTES and not isinstance(cells, Problem) and _is_note(table, cells):
+            words = " ".join(" ".join(str(c) for c in cells if isinstance(c, str | int)).split())
+            notes.append(f"{line}: {''.join(filter(str.isprintable, words[:NOTE_LENGTH]))}")
+        else:
+            rows.append((line, cells))
+    return replace(table, rows=rows, notes=notes)
+
+
+def _is_note(table: Table, cells: Sequence[Cell]) -> bool:
+    """A row that begins like a note, or has values only in unknown columns. One that might be a unit is none: it must be refused."""
+    filled = {place: cell for place, cell in enumerate(cells) if str(cell).strip()}
+    fits = any(place >= len(table.meanings) or table.meanings[place] for place in filled)
+    if fits and not _BEGINS_NOTE.match(str(next(iter(filled.values()))).strip()):
+        return False
+    return not _has_identifier(cells) and not any(re.search("@|mem_", str(c)) for c in cells)
 
 
 def known_names(cells: Iterable[Cell]) -> int:

@@ -116,6 +116,21 @@ REASONS = {
         "该单位已是成员，且名册所载与此不同。",
         "The unit is a member, and the register says something else.",
     ),
+    "somebody else represents this member": Text(
+        "该单位已有其他代表，名单不能更换。请清空此单元格；如需更换，可由该代表移交，或签发认领码。",
+        "Somebody else represents this member, and a list replaces nobody. Empty the cell. The representative can hand over, or you"
+        " issue a claim code.",
+    ),
+    "a list cannot change this: correct the entry of the member": Text(
+        "与名册所载不同，且不能通过名单修改。请恢复原值，并在该单位的页面选择“更正名册登记”。",
+        "The register says something else, and a list cannot change this. Put the old value back, and choose “Correct the entry” on"
+        " the page of the member.",
+    ),
+    "a list cannot change this: record the ending of the member": Text(
+        "名单不能终止成员资格。请恢复原值，并在该单位的页面登记退出、合并或终止。",
+        "A list cannot end a membership. Put the old value back, and record the withdrawal, merger or dissolution on the page of the"
+        " member.",
+    ),
     "no such member": Text("名册中没有该单位。", "The unit is not on the register."),
     "changed since the list was made": Text(
         "名单导出后，该单位的登记事项已有变更。请重新下载名册。",

@@ -36,6 +36,7 @@ NAMES_NOBODY = Problem(
     REPRESENTATIVE_EMAIL,
     "people do not sign in by e-mail here: remove this column, and issue claim codes after the import",
 )
+REPRESENTED = Problem(REPRESENTATIVE_EMAIL, "somebody else represents this member")
 HAS_LEFT = Problem("ceased_on", "this unit has left: remove the row")
 
 
@@ -101,6 +102,7 @@ def differences(entry: ListEntry, opened_on: date, particulars: Particulars) -> 
     """Where ``entry`` differs from the register, on which the unit is a member since ``opened_on``."""
     listed, known = asdict(entry.particulars), asdict(particulars)
     names = [name for name in COLUMNS if name in listed and listed[name] != known[name]]
+    names += [name for name in OPTIONAL if listed[name] not in (None, known[name])]
     if entry.acceded_on != opened_on:
         names.append("acceded_on")
     return [

@@ -13,8 +13,9 @@ from typing import Any, Protocol
 
 from sqlalchemy import Row
 
+from services.membership.domain import change_list
 from services.membership.domain.cells import NumberedCells
-from services.membership.domain.change_list import checked_unit, listed_units, read_in
+from services.membership.domain.change_list import checked_unit, listed_units
 from services.membership.domain.columns import Table, found_table
 from services.membership.domain.csv_files import csv_rows, filled_rows
 from services.membership.domain.errors import MemberListUnreadable, Problem
@@ -145,7 +146,8 @@ def _read(job: Row[Any]) -> tuple[Table, list[str]]:
     """The list in a file, and what the import leaves out of it."""
     left_out: list[str] = []
     table = found_table(list(filled_rows(READERS[job.media_type](job.file, left_out))))
-    return table, [*left_out, *table.left_out(read_in(table) if job.has_changes else READ)]
+    columns = table.left_out(change_list.READ if job.has_changes else READ)
+    return table, [*left_out, *columns, *table.notes]
 
 
 def _next(rows: Iterator[Any]) -> list[Any]:

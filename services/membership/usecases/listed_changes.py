@@ -11,6 +11,7 @@ from services.membership.domain.change_list import (
     ListedChange,
     ListedUnit,
     changes_of,
+    unchangeable,
 )
 from services.membership.domain.errors import NothingChanged, ParticularsNotValid
 from services.membership.domain.facts import ParticularsChanged
@@ -68,6 +69,7 @@ def _change(
     problems = [str(problem) for problem in unit.problems]
     if member is None:
         return RowReport(unit.line, problems or ["no such member"]), []
+    problems += map(str, unchangeable(unit, member))
     before = row_of(at.today, member.particulars).particulars
     found: list[ListedChange] = changes_of(before, unit.values)
     if found and not problems:

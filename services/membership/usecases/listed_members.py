@@ -8,10 +8,11 @@ from typing import Any
 from sqlalchemy import Row
 
 from services.membership.domain.application import check_did_not_decide_cancellation
+from services.membership.domain.claim_code import is_represented
 from services.membership.domain.facts import Fact
 from services.membership.domain.mandate import Appointment, MandateKind
 from services.membership.domain.member import Member
-from services.membership.domain.member_list import CheckedRow, ListEntry, differences
+from services.membership.domain.member_list import REPRESENTED, CheckedRow, ListEntry, differences
 from services.membership.domain.particulars import row_of
 from services.membership.domain.period import AccessionBasis, Moment
 from services.membership.store import members
@@ -62,7 +63,7 @@ class NewMembers:
                 address = row.entry.representative_email
                 named[member.id] = self.addresses.issuer.subject(address) if address else None
                 if member.current:
-                    reports.append(_known(row.line, row.entry, member, at))
+                    reports.append(_known(row.line, row.entry, named[member.id], member, at))
                     if reports[-1].problems:
                         del named[member.id]
                     continue
@@ -107,8 +108,12 @@ class NewMembers:
         return happened
 
 
-def _known(line: int, entry: ListEntry, member: Member, at: Moment) -> RowReport:
+def _known(
+    line: int, entry: ListEntry, named: Subject | None, member: Member, at: Moment
+) -> RowReport:
     """The result of a row about a member, of which a list can only correct the representative's address."""
     known = row_of(at.today, member.particulars).particulars
     problems = differences(entry, member.periods[-1].opened_on, known)
+    is_new = named and all(mandate.subject != named for mandate in member.mandates_at(at.now))
+    problems += [REPRESENTED] if is_new and is_represented(member, at.now) else []
     return RowReport(line, [str(p) for p in problems], None if problems else member.id)

@@ -59,7 +59,7 @@ async def test_many_members_change_at_once_after_a_dry_run(office: Office) -> No
     rows[0]["contact_email"], rows[1]["legal_name_zh"] = "new@unit.example", "新名有限公司"
     tried = await office.import_file(written(rows), has_changes=True, dry_run=True)
     assert tried["status"] == "checked"
-    assert {"member_since", "identifier"} <= set(tried["left_out"])
+    assert "unreachable" in tried["left_out"]
     mail, name = await rows_of(office, tried)
     assert mail["changes"] == [
         {"column": "contact_email", "old": "liaison@unit.example", "new": "new@unit.example"}

@@ -99,7 +99,7 @@ async def test_a_corrected_list_replaces_the_addresses_until_the_release(office:
     assert (await office.import_file(again))["status"] == "done"
     assert (await release(office))["addresses"] == 1
     late = await office.import_file(naming({one: "late@unit.example", other: ""}))
-    assert (late["status"], await batches(office)) == ("done", [])
+    assert (late["status"], await batches(office)) == ("refused", [])
     found = [
         await can_act(office, f"{who}@unit.example") for who in ("typo", "wang", "zhang", "late")
     ]
@@ -186,3 +186,18 @@ async def test_the_address_of_a_former_legal_representative_is_not_appointed(
     await enter_successor(office, unit["id"])
     assert (await release(office))["not_appointed"][0]["reason"] == "representative_changed"
     assert await can_act(office, "zhang@unit.example") == 0
+
+
+async def test_a_second_list_names_what_it_cannot_change_about_a_member(office: Office) -> None:
+    unit = office.unit()
+    await office.import_file(naming({unit: "zhang@unit.example"}))
+    await release(office)
+    header, row = naming({unit: "zhang@unit.example"}).decode().splitlines()
+    assert (await office.import_file(f"{header}\n{row}".encode()))["status"] == "done"
+    job = await office.import_file(f"{header},group\n{row.replace('zhang', 'li')},甲集团".encode())
+    assert await report(office, job) == {
+        2: [
+            "group: the unit is a member, and the register says something else",
+            "representative_email: somebody else represents this member",
+        ]
+    }

@@ -7,11 +7,11 @@ import pytest
 
 from services.membership.domain.cells import Cell, NotText
 from services.membership.domain.change_list import (
+    READ,
     ListedChange,
     changes_of,
     checked_unit,
     listed_units,
-    read_in,
 )
 from services.membership.domain.columns import found_table
 from tests.unit.membership.domain.examples import IDENTIFIER, PARTICULARS
@@ -30,8 +30,7 @@ def test_columns_that_say_nothing_are_left_out() -> None:
     row = ("mem_1", date(2005, 3, 9), "'+86 10 1234 5678", "接入服务", NotText.NUMBER)
     (values,) = read(header, row)
     assert values == {"contact_phone": "+86 10 1234 5678", "sectors": ("access_service",)}
-    assert found_table([(1, header), (2, row)]).left_out(read_in(found_table([(1, header)]))) == [
-        "member_since",
+    assert found_table([(1, header), (2, row)]).left_out(READ) == [
         "备注",
     ]
 
