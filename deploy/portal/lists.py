@@ -9,6 +9,10 @@ COLUMNS = (
 )
 
 
-def empty_list(words: Words) -> bytes:
-    """A workbook with the names of the columns. What people type into them stays text."""
-    return as_xlsx([words.plain(name) for name in COLUMNS], (), wide=len(COLUMNS))
+def empty_list(words: Words, *, with_addresses: bool) -> bytes:
+    """A workbook with the names of the columns. What people type into them stays text.
+
+    ``with_addresses``: people sign in by e-mail, so the list can name the legal representatives.
+    """
+    columns = (*COLUMNS, "representative_email") if with_addresses else COLUMNS
+    return as_xlsx([words.plain(name) for name in columns], (), wide=len(columns))

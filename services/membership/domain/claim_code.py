@@ -78,7 +78,7 @@ def appoint_named(code: ClaimCode, member: Member, mandate_id: str, at: Moment) 
         return ()
     try:
         member.running(at.now)
-        if is_represented(member, at.now):
+        if has_real_representative(member, at.now):
             raise ClaimCodeNotValid(reason="represented")
         name = addressee_of(code, member, at.today)
         code.redeem(code.subject, at.now)
@@ -99,6 +99,17 @@ def addressee_of(code: ClaimCode, member: Member, today: date) -> str:
 def is_represented(member: Member, now: datetime) -> bool:
     """Whether somebody can act for ``member`` in everything."""
     return any(mandate.allows(Scope.ALL) for mandate in member.mandates_at(now))
+
+
+def invented_sub(member: Member) -> str:
+    """The account that stands for the legal representative of an imported member in a demonstration."""
+    return f"dev:{member.id}"
+
+
+def has_real_representative(member: Member, now: datetime) -> bool:
+    """As ``is_represented``, for lists with addresses. Earlier releases invented representatives also where nobody can be them."""
+    real = (m for m in member.mandates_at(now) if m.subject.sub != invented_sub(member))
+    return any(mandate.allows(Scope.ALL) for mandate in real)
 
 
 def check_still_needed(code: ClaimCode, member: Member, now: datetime) -> None:

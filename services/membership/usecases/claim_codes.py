@@ -18,6 +18,7 @@ from services.membership.domain.claim_code import (
     check_release,
     check_still_needed,
     digest_of,
+    has_real_representative,
     is_represented,
 )
 from services.membership.domain.errors import (
@@ -110,7 +111,9 @@ async def name_representatives(
     await claim_codes.supersede(work, list(named), only_named=True)
     known = await members.get_members(work, list(named))
     people = {
-        id: who for id, who in named.items() if who and not is_represented(known[id], work.now)
+        id: who
+        for id, who in named.items()
+        if who and not has_real_representative(known[id], work.now)
     }
     if not people:
         return

@@ -8,7 +8,7 @@ from typing import Any
 from sqlalchemy import Row
 
 from services.membership.domain.application import check_did_not_decide_cancellation
-from services.membership.domain.claim_code import is_represented
+from services.membership.domain.claim_code import has_real_representative, invented_sub
 from services.membership.domain.facts import Fact
 from services.membership.domain.mandate import Appointment, MandateKind
 from services.membership.domain.member import Member
@@ -99,7 +99,7 @@ class NewMembers:
         if self.development_issuer is not None and not entry.representative_email:
             representative = Appointment(
                 MandateKind.LEGAL_REPRESENTATIVE,
-                Subject(self.development_issuer, f"dev:{member.id}"),
+                Subject(self.development_issuer, invented_sub(member)),
                 entry.particulars.legal_representative,
                 frozenset({Scope.ALL}),
                 at.now,
@@ -115,5 +115,5 @@ def _known(
     known = row_of(at.today, member.particulars).particulars
     problems = differences(entry, member.periods[-1].opened_on, known)
     is_new = named and all(mandate.subject != named for mandate in member.mandates_at(at.now))
-    problems += [REPRESENTED] if is_new and is_represented(member, at.now) else []
+    problems += [REPRESENTED] if is_new and has_real_representative(member, at.now) else []
     return RowReport(line, [str(p) for p in problems], None if problems else member.id)

@@ -6,6 +6,7 @@ import io
 import pytest
 
 from services.membership.service import membership
+from services.membership.usecases.imports import run_imports
 from shared.kernel.actor import Role
 from shared.service import Service
 from tests.integration.membership.conftest import ALONE
@@ -201,3 +202,16 @@ async def test_a_second_list_names_what_it_cannot_change_about_a_member(office: 
             "representative_email: somebody else represents this member",
         ]
     }
+
+
+async def test_a_list_with_addresses_replaces_representatives_that_were_invented(
+    office: Office,
+) -> None:
+    """The released ``gongyue up`` invented them also where people sign in by e-mail."""
+    unit, csv_file = office.unit(), {"Content-Type": "text/csv"}
+    await office.registrar.post("/v1/imports", content=a_list(unit), headers=csv_file, expect=202)
+    await run_imports(office.database, ISSUER)
+    assert await office.registrar.pages("/v1/members?represented=false") == []
+    await office.import_file(naming({unit: "zhang@unit.example"}))
+    assert (await release(office))["not_appointed"] == []
+    assert await can_act(office, "zhang@unit.example") == 1

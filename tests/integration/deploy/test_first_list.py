@@ -1,0 +1,49 @@
+"""A suite in one process in which people sign in by e-mail is no demonstration."""
+
+import asyncio
+import csv
+import io
+from contextlib import AsyncExitStack
+
+import pytest
+from openpyxl import load_workbook
+
+from deploy.embedded.caller import Caller
+from deploy.embedded.member_list import invented_member_list
+from deploy.embedded.suite import SERVICES, prepare, serving
+from services.membership.domain.columns import REPRESENTATIVE_EMAIL, meaning_of
+from shared.kernel.actor import Role
+from tests.support.eventually import eventually
+from tests.support.mailbox import mailbox
+from tests.support.postgres import TestPostgres
+
+
+@pytest.mark.timeout(300)
+async def test_a_list_without_addresses_invents_no_representatives(
+    postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("GONGYUE_OFFICERS", "li@association.example registrar")
+    monkeypatch.setenv("NOTIFICATIONS_MAIL_FROM", "office@association.example")
+    await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
+    async with AsyncExitStack() as stack:
+        mails = await stack.enter_async_context(mailbox())
+        monkeypatch.setenv("NOTIFICATIONS_SMTP_URL", mails.url)
+        suite = await asyncio.to_thread(prepare, postgres.server, port=0, keys=None)
+        await stack.enter_async_context(serving(suite))
+        http = await stack.enter_async_context(suite.client())
+        li = Caller(http, suite.issuer.token(sub="li@association.example", roles=[Role.REGISTRAR]))
+        headers = {"Content-Type": "text/csv"}
+        job = await li.post(
+            "/v1/imports", content=invented_member_list(3), headers=headers, expect=202
+        )
+
+        async def is_done() -> bool:
+            return bool((await li.get(f"/v1/imports/{job['id']}"))["status"] == "done")
+
+        await eventually(is_done)
+        codes = await li.ask("POST", "/v1/claim-codes", {}, expect=201)
+        assert len(list(csv.DictReader(io.StringIO(codes.text)))) == 3
+        for language in ("zh", "en"):
+            empty = load_workbook(io.BytesIO((await http.get(f"/{language}/members.xlsx")).content))
+            (header,) = empty.worksheets[0].values
+            assert meaning_of(str(header[-1])) == REPRESENTATIVE_EMAIL
