@@ -309,7 +309,7 @@ async def test_successor_of_a_pending_merger_can_end_only_after_that_merger(
 
 
 async def test_only_one_of_a_concurrent_merger_and_withdrawal_succeeds(office: Office) -> None:
-    pairs = [await unit_and_successor(office) for _ in range(5)]
+    pairs = [(await office.member(), await office.member()) for _ in range(5)]
 
     async def both(unit: Unit, successor: Unit) -> tuple[int, int]:
         body = {"successor_member_id": successor.member_id, "evidence": "2026-118"}
