@@ -58,3 +58,20 @@ async def test_who_was_asked_sees_that_it_must_answer_and_the_organ_sees_who_has
     status = 404 if kind == "members" else 200
     answer = await office.unit(D).ask("GET", f"{path}/assessments")
     assert (answer.status_code, answer.json().get("items", [])) == (status, [])
+
+
+async def test_named_units_do_not_learn_of_each_other(office: CaseOffice) -> None:
+    """Neither from the docket, nor by trying names with the salt or with the filter of the list."""
+    own, other = named = [office.units[A], office.units[B]]
+    asked = {**ASKED, "audience": {"kind": "members", "members": named}}
+    opened = await office.officer().post("/v1/inspections", asked, expect=201)
+    path, unit = f"/v1/inspections/{opened['id']}", office.unit(A)
+    for read in (path, f"{path}/docket", f"{path}/assessments", "/v1/cases-agenda"):
+        assert other not in str(await unit.get(read))
+    (entry,) = await unit.pages(f"{path}/docket")
+    assert (entry["details"]["audience"]["members"], entry["salt"]) == ([own], "")
+    assert [len(await unit.pages(f"/v1/inspections?unit={one}")) for one in named] == [1, 0]
+
+    (entry,) = await office.officer().pages(f"{path}/docket")
+    assert (entry["details"]["audience"]["members"], len(entry["salt"])) == (named, 32)
+    assert len(await office.officer().pages(f"/v1/inspections?unit={other}")) == 1
