@@ -76,7 +76,7 @@ class Enforcing:
         case = await officer.get(f"/v1/violation-cases/{opened['case_id']}")
         await people.decided(case, "circular")
         result = {"text": {"zh": "经查，违反第十三条。", "en": "Article 13 was infringed."}}
-        await officer.act(case, "publication", result)
+        await people.officer(2).act(case, "publication", result)
 
         async def is_answered() -> bool:
             answers = [await people.unit(n).get(path_of(reports[n])) for n in range(2)]

@@ -8,6 +8,8 @@ from starlette.datastructures import FormData
 
 from deploy.portal.schema import Act
 
+RULINGS = ("decision", "discontinuance", "reconsideration")
+
 
 def begun_with(act: Act, found: Mapping[str, Any], asked: Mapping[str, str]) -> dict[str, Any]:
     """The values with which the form of ``act`` begins. ``found``: what its page shows. ``asked``: the query of its link."""
@@ -21,13 +23,21 @@ def begun_with(act: Act, found: Mapping[str, Any], asked: Mapping[str, str]) -> 
     alleged = [e for e in entries if (e.get("details") or {}).get("allegations")]
     if kind == "opening" and alleged:
         return fields_of(alleged[-1]["details"])
-    if kind == "addendum":
-        editions = [e for e in entries if e.get("action") in ("publication", "addendum")]
-        return fields_of(editions[-1]["details"]) if editions else {}
     if kind == "findings" and alleged:
         count = len(alleged[-1]["details"]["allegations"])
         return {f"findings.{n}.allegation": n + 1 for n in range(count)}
-    return {"petitions": item.get("id"), **asked}
+    words = _words_for_result(entries) if kind in ("publication", "addendum") else {}
+    return {"petitions": item.get("id"), **words, **asked}
+
+
+def _words_for_result(entries: list[Any]) -> dict[str, Any]:
+    """The latest words for the result of a case, or else the reasons of its ruling."""
+    for entry in reversed(entries):
+        if entry.get("action") in RULINGS:
+            return {"text.zh": entry["text"]}
+        if entry.get("action") in ("publication", "addendum"):
+            return fields_of(entry["details"])
+    return {}
 
 
 def basis_of(found: Mapping[str, Any]) -> list[Any]:

@@ -64,9 +64,9 @@ class Case:
         await self.take(2, "decider")
         await self.as_officer(2, "decision", {**SAID, "measure": measure})
 
-    async def publish(self, zh: str = "结果。", **more: Any) -> Any:
-        """Publish the result as officer 5. Returns it."""
-        await self.as_officer(5, "publication", {"text": {"zh": zh}, **more})
+    async def publish(self, zh: str = "结果。", by: int = 2, **more: Any) -> Any:
+        """Publish the result as the officer ``by``, by default the decider. Returns it."""
+        await self.as_officer(by, "publication", {"text": {"zh": zh}, **more})
         return (await self.office.officer(5).get("/v1/case-results"))["items"][0]
 
     async def term(self, word: str) -> tuple[str, str]:

@@ -157,6 +157,10 @@ async def publish_result(
 ) -> MatterOut:
     """All members get the result, even if no breach was found. The respondent gets its notice first.
 
+    Send the reasons of the ruling as `text.zh`, or any words if the ruling is yours. Other words, a translation, a summary or
+    redactions need a second officer, who sends the same text and summary as an `addendum`. Until then `words_wait` is true,
+    and members read only the provisions and the measure.
+
     The reports that led to the case get the status `answered`.
     """
     return await desk.matter(
@@ -166,7 +170,10 @@ async def publish_result(
 
 @router.post("/{id}/addendum", summary="Correct a published result", openapi_extra=ACCUSES)
 async def correct_result(id: CaseId, body: AddAddendum, desk: CurrentDesk) -> MatterOut:
-    """This adds a new edition of the result under the same number."""
+    """This adds a new edition of the result under the same number, unless the words are those that members read already.
+
+    The words need a second officer, as for the publication. To take back words that wait, send those that members read.
+    """
     return await desk.matter(await cases.add_addendum(desk.work, id, desk.actor, body.corrected()))
 
 

@@ -7,17 +7,29 @@ from dataclasses import dataclass
 from typing import Any
 
 from services.cases.domain.acts import (
+    Addendum,
     Decision,
     Discontinuance,
     Due,
     Effect,
     Findings,
     Measure,
+    Publication,
     Reconsideration,
+    ResultText,
     Service,
 )
 from services.cases.domain.lifecycle import ORGAN_DEADLINES, Action, Capacity
-from services.cases.domain.matter import Matter
+from services.cases.domain.matter import Entry, Matter
+
+RULINGS = (Action.DECISION, Action.DISCONTINUANCE, Action.RECONSIDERATION)
+NOT_AGREED = Publication(
+    ResultText(
+        "所涉条款和措施见本结果。说明文字待另一名官员确认。",
+        "This result shows the provisions and the measure. Its words wait for a second officer.",
+    )
+)
+"""What members read until two officers stand by the words of a result."""
 
 FEWEST_SHOWN = 5
 MOST_OF_SUMMARY = 200
@@ -65,6 +77,28 @@ def is_moot(matter: Matter) -> bool:
     """True if the unit had left before its cancellation took effect, so that there is no measure (Art. 23)."""
     effect = matter.last(Effect)
     return effect is not None and effect.said.outcome == "moot"
+
+
+def last_ruling(matter: Matter) -> Entry[Any]:
+    """The entry that the result of a decided case is about."""
+    return next(entry for entry in reversed(matter.entries) if entry.action in RULINGS)
+
+
+def agreed_words(matter: Matter, reasons: str) -> Addendum | None:
+    """What members may read after the latest entry, which has words for the result. None if these need a second officer.
+
+    They need none if their author made the ruling, or if they are its ``reasons`` and nothing else. A second officer agrees by
+    entering the same words next. This includes what the first one said was left out.
+    """
+    ruling = last_ruling(matter)
+    *earlier, latest = (e for e in matter.entries[ruling.number :] if isinstance(e.said, Addendum))
+    words: Addendum = latest.said
+    if earlier and earlier[-1].subject != latest.subject:
+        first: Addendum = earlier[-1].said
+        if (first.text, first.summary) == (words.text, words.summary):
+            return first
+    unchanged = (Publication(ResultText(reasons)), Addendum(ResultText(reasons)))
+    return words if latest.subject == ruling.subject or words in unchanged else None
 
 
 def beginning_of(text: str) -> str:

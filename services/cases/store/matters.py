@@ -57,6 +57,9 @@ _ENTRIES = (
     .where(docket_entries.c.matter_id == _ID)
     .order_by(docket_entries.c.number)
 )
+_TEXT = select(docket_entries.c.text).where(
+    docket_entries.c.matter_id == _ID, docket_entries.c.number == bindparam("number")
+)
 _DEADLINES = select(
     *deadlines.c["rule", "article", "due_on", "ends_at", "remind_at", "met_at", "missed_at"]
 ).where(deadlines.c.matter_id == _ID)
@@ -214,6 +217,11 @@ async def lock_matter(work: Work, matter_id: str, actor: Actor | None = None) ->
 def _entry(matter_id: str, row: Any) -> Entry[Said]:
     said = said_in(matter_id, row.action, row.details)
     return Entry(row.number, row.action, row.entered_at, said, row.subject, row.member_id)
+
+
+async def text_of(work: Work, matter_id: str, number: int) -> str:
+    """The text of an entry. Empty if it has none."""
+    return await work.value(_TEXT, id=matter_id, number=number) or ""
 
 
 async def save_matter(work: Work, matter: Matter) -> None:

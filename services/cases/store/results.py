@@ -18,10 +18,11 @@ from sqlalchemy import (
     or_,
     select,
     text,
+    tuple_,
 )
 
-from services.cases.domain.lifecycle import Action
-from services.cases.store.tables import docket_entries, results
+from services.cases.domain.lifecycle import Action, CaseStatus
+from services.cases.store.tables import docket_entries, matters, results
 from shared.db.roster import roster_particulars
 from shared.db.searching import has_all_words
 from shared.db.statements import NOW
@@ -92,6 +93,27 @@ def latest_results(filters: frozenset[str]) -> Select[Any]:
     conditions = (_FILTERS[name] for name in sorted(filters))
     return _RESULTS.where(_IS_LATEST, *conditions).order_by(results.c.number.desc())
 
+
+_last_words = docket_entries.alias("last_words")
+_WORDS = [(part, language) for part in ("text", "summary") for language in ("zh", "en")]
+WORDS_WAIT = and_(
+    matters.c.status == CaseStatus.PUBLISHED,
+    select(
+        tuple_(*(_last_words.c.details[a][b].as_string() for a, b in _WORDS)).is_distinct_from(
+            tuple_(*(results.c[f"{a}_{b}"] for a, b in _WORDS))
+        )
+    )
+    .join_from(_last_words, results, results.c.case_id == _last_words.c.matter_id)
+    .where(
+        _last_words.c.matter_id == matters.c.id,
+        _last_words.c.action.in_([Action.PUBLICATION, Action.ADDENDUM]),
+    )
+    .order_by(_last_words.c.number.desc(), results.c.edition.desc())
+    .limit(1)
+    .correlate(matters)
+    .scalar_subquery(),
+)
+"""SQL: the latest words for the result in the docket are not those that members read. They wait for a second officer."""
 
 _FOR_STATISTICS = select(
     *results.c["provisions", "days", "missed_deadlines", "published_at"], _MEASURE.label("measure")

@@ -29,7 +29,7 @@ from services.cases.domain.lifecycle import (
     ReportStatus,
 )
 from services.cases.domain.matter import Matter
-from services.cases.domain.result import is_moot, outcome_of
+from services.cases.domain.result import NOT_AGREED, agreed_words, is_moot, last_ruling, outcome_of
 from services.cases.domain.rules import handles_no_opposite_case, last_about
 from services.cases.store.matters import (
     accusers_in_joined_cases,
@@ -37,6 +37,7 @@ from services.cases.store.matters import (
     join_file,
     lock_matter,
     matters_in_file,
+    text_of,
 )
 from services.cases.store.members import convention_in_versions, memberships_of
 from services.cases.store.recusals import conflict_taken_back, lift_recusal, recuse_from_file
@@ -251,6 +252,8 @@ async def publish_result(
 ) -> Matter:
     """Publish the result to all members, and answer every report in the file.
 
+    Words that need a second officer stay in the docket. Until then, members read only the provisions and the measure.
+
     The event for the respondent's notice comes before the event for all members, so the respondent is notified first.
     """
     content = Content(said=result)
@@ -262,10 +265,7 @@ async def publish_result(
         measure=outcome.measure,
         member_id=outcome.member_id,
         provisions=outcome.provisions,
-        text_zh=result.text.zh,
-        text_en=result.text.en,
-        **_summary_of(result),
-        redactions=[asdict(redaction) for redaction in result.redactions],
+        **_columns_of(await _agreed_words(work, matter) or NOT_AGREED),
         days=(work.today - civil_day(matter.created_at, work.zone)).days,
         missed_deadlines=outcome.missed_deadlines,
     )
@@ -277,26 +277,34 @@ async def publish_result(
 
 
 async def add_addendum(work: Work, case_id: str, actor: Actor, corrected: Addendum) -> Matter:
-    """Correct the text of a published result with a new edition. The earlier editions are kept."""
+    """Correct the text of a published result with a new edition. The earlier editions are kept.
+
+    There is no new edition while the words need a second officer, or if members read them already.
+    """
     matter = await enter(work, case_id, Action.ADDENDUM, actor, Content(said=corrected))
-    published = await find_result_of(work, case_id)
-    unchanged = ("member_id", "provisions", "redactions", "days", "missed_deadlines")
-    await _publish_edition(
-        work,
-        matter,
-        text_zh=corrected.text.zh,
-        text_en=corrected.text.en,
-        **_summary_of(corrected),
-        measure=outcome_of(matter).measure,
-        **{name: getattr(published, name) for name in unchanged},
-    )
+    words, published = await _agreed_words(work, matter), await find_result_of(work, case_id)
+    columns = _columns_of(words) if words else {}
+    if any(getattr(published, name) != value for name, value in columns.items()):
+        unchanged = ("member_id", "provisions", "redactions", "days", "missed_deadlines")
+        kept = {name: getattr(published, name) for name in unchanged}
+        await _publish_edition(work, matter, measure=outcome_of(matter).measure, **kept | columns)
     return matter
 
 
-def _summary_of(result: Addendum) -> dict[str, str | None]:
-    if result.summary is None:
-        return {"summary_zh": None, "summary_en": None}
-    return {"summary_zh": result.summary.zh, "summary_en": result.summary.en}
+async def _agreed_words(work: Work, matter: Matter) -> Addendum | None:
+    return agreed_words(matter, await text_of(work, matter.id, last_ruling(matter).number))
+
+
+def _columns_of(words: Addendum) -> dict[str, Any]:
+    columns: dict[str, Any] = {
+        "text_zh": words.text.zh,
+        "text_en": words.text.en,
+        "summary_zh": words.summary and words.summary.zh,
+        "summary_en": words.summary and words.summary.en,
+    }
+    if isinstance(words, Publication):
+        columns["redactions"] = [asdict(redaction) for redaction in words.redactions]
+    return columns
 
 
 async def _publish_edition(work: Work, matter: Matter, **content: Any) -> int:

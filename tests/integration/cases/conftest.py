@@ -9,6 +9,7 @@ from services.cases.settings import CasesSettings
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service
 from tests.support.case_office import CaseOffice
+from tests.support.case_pages import CasePages, pages_of
 from tests.support.office import migrated
 from tests.support.postgres import TestPostgres
 from tests.support.suite import running
@@ -25,3 +26,10 @@ async def office(service: Service) -> AsyncIterator[CaseOffice]:
     """The running API. Tests call the timers themselves."""
     async with running(service, MemoryBus(), parts={Part.API}) as app:
         yield await CaseOffice.opened(app, service)
+
+
+@pytest.fixture
+async def pages(office: CaseOffice) -> AsyncIterator[CasePages]:
+    """The pages over this API."""
+    async with pages_of(office) as found:
+        yield found

@@ -183,7 +183,7 @@ async def test_a_wrong_finding_without_a_measure_is_annulled(office: CaseOffice)
     await case.do(case.unit, "reconsideration-request", HEARD)
     await case.take(3, "reviewer")
     await case.as_officer(3, "reconsideration", {**SAID, "outcome": "annulled"})
-    result = await case.publish("经复议，未违反公约。")
+    result = await case.publish("经复议，未违反公约。", by=3)
     assert (result["member_id"], result["edition"]) == (None, 2)
     editions = await office.officer(5).get(f"/v1/case-results/{result['number']}/editions")
     assert [one["text_zh"] for one in editions["items"]] == [
@@ -212,7 +212,7 @@ async def test_a_unit_that_left_before_its_cancellation_is_not_shown_as_cancelle
     counts = (await office.officer(5).get("/v1/case-results/statistics"))["outcomes"]
     assert [one["measure"] for one in counts] == [None]
     corrected = {"text": {"zh": "该单位已先行退出。"}}
-    await case.as_officer(5, "addendum", corrected)
+    await case.as_officer(2, "addendum", corrected)
     latest = (await office.officer(5).get("/v1/case-results"))["items"][0]
     assert (latest["edition"], latest["left_before_cancellation"]) == (2, True)
 

@@ -1,0 +1,54 @@
+"""The pages over the service cases alone, without a browser. Parts that need another service stay empty."""
+
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from typing import Any
+
+import httpx
+from starlette.applications import Starlette
+
+from deploy.portal.app import Portal
+from deploy.portal.sign_in import MEMBER, TOKEN, SignIn
+from shared.kernel.actor import Role
+from tests.support.case_office import CaseOffice
+from tests.support.postgres import ZONE
+from tests.support.suite import token
+
+
+class CasePages:
+    """Opens pages and sends forms. A visitor is a name with a role, or the place of a unit."""
+
+    def __init__(self, office: CaseOffice, http: httpx.AsyncClient) -> None:
+        self._office = office
+        self._http = http
+
+    async def open(self, who: tuple[str, Role] | int, path: str) -> str:
+        """The English page for a path of the API."""
+        answer = await self.ask(who, "GET", path)
+        assert answer.status_code == 200, answer.text
+        return answer.text
+
+    async def ask(
+        self, who: tuple[str, Role] | int, method: str, path: str, **options: Any
+    ) -> httpx.Response:
+        """Any request to such a page."""
+        if isinstance(who, int):
+            unit = self._office.units[who]
+            cookie = f"{TOKEN}={token(f'rep of {unit}')}; {MEMBER}={unit}"
+        else:
+            cookie = f"{TOKEN}={token(*who)}"
+        page = path.replace("/v1/", "/en/", 1)
+        return await self._http.request(method, page, headers={"Cookie": cookie}, **options)
+
+
+@asynccontextmanager
+async def pages_of(office: CaseOffice) -> AsyncIterator[CasePages]:
+    """The pages, until the block ends."""
+    app, url = office.app.app, "http://suite.test"
+    async with httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url=url) as api:
+        sign_in = SignIn(
+            api, api, provider="", client_id="x", audience="x", url=url, roles_claim="roles"
+        )
+        portal = Starlette(routes=Portal(api, lambda: [app.openapi()], ZONE, url, sign_in).routes())
+        async with httpx.AsyncClient(transport=httpx.ASGITransport(portal), base_url=url) as http:
+            yield CasePages(office, http)
