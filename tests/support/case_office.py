@@ -1,6 +1,9 @@
 """Runs the service cases alone, with generated members and a clock that tests can advance."""
 
 from datetime import date, timedelta
+from typing import Any
+
+from sqlalchemy import text
 
 from deploy.embedded.caller import Caller
 from services.cases.domain.allegation import Version
@@ -12,6 +15,7 @@ from tests.support.office import RosterOffice
 from tests.support.suite import ISSUER, RunningApp
 
 PROVISIONS = ["art_9", "art_13"]
+_ANNOUNCED = text("SELECT CAST(body AS json) -> 'data' FROM outgoing_events WHERE type = :type")
 
 
 class CaseOffice(RosterOffice):
@@ -44,6 +48,11 @@ class CaseOffice(RosterOffice):
     def officer(self, number: int = 1) -> Caller:
         """A case officer."""
         return self.app.as_(f"officer {number}", Role.CASE_OFFICER)
+
+    async def announced(self, type_: str) -> list[Any]:
+        """The data of all events of a type."""
+        async with self.database.begin() as work:
+            return [data for (data,) in await work.rows(_ANNOUNCED, type=type_)]
 
     async def days(self, days: int) -> None:
         """Advance the clock day by day, and process the reminders and missed deadlines of each day."""

@@ -75,5 +75,9 @@ async def download_document(id: DocumentId, desk: CurrentDesk, request: Request)
 
 @router.post("/{id}/erasure", summary="Erase a document")
 async def erase_document(id: DocumentId, body: EraseDocument, desk: CurrentDesk) -> DocumentOut:
-    """For case officers, for example at the request of a third person. The checksum and the reason are kept."""
+    """For case officers, for example at the request of a third person. The checksum and the reason are kept.
+
+    A document in a docket needs two officers. After the first call, `erased_at` is null. It is erased when another officer sends
+    this call before `erasure_waits_until`, which is seven days later. The units that could read it get a notice.
+    """
     return _view(await documents.erase_document(desk.work, id, desk.actor, body.reason), desk.url)

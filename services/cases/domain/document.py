@@ -2,10 +2,14 @@
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
+from datetime import datetime, timedelta
 
 from services.cases.domain.errors import DocumentNotYours, DocumentOfDispute
+from shared.kernel.actor import Subject
 
 MOST_BYTES = 20 * 1024 * 1024
+ERASURE_WAITS = timedelta(days=7)
+"""How long a second officer can agree to an erasure. So a request that was a mistake ends by itself."""
 
 _SIGNATURES = (
     (b"%PDF-", "application/pdf"),
@@ -52,3 +56,10 @@ def check_filing(
     if not in_dispute and any(document.sha256 in from_disputes for document in documents):
         raise DocumentOfDispute
     return [document.sha256 for document in documents]
+
+
+def is_second(
+    officer: Subject, first: Subject | None, until: datetime | None, now: datetime
+) -> bool:
+    """True if another officer has asked to erase a document, and this request waits ``until`` a later time."""
+    return until is not None and now < until and first != officer

@@ -15,6 +15,7 @@ from sqlalchemy import (
     delete,
     exists,
     func,
+    null,
     or_,
     select,
     update,
@@ -33,7 +34,7 @@ from services.cases.store.visibility import CallerTraits, caller, visible_to
 from shared.db.base import SubjectText
 from shared.db.files import write_file
 from shared.db.work import Reading, Work
-from shared.kernel.actor import Actor
+from shared.kernel.actor import Actor, Subject
 
 KEPT_UNFILED = timedelta(days=1)
 
@@ -84,11 +85,36 @@ _FILES = (
     .join(exhibits, exhibits.c.matter_id == matters.c.id)
     .where(exhibits.c.document_id == bindparam("id"))
 )
+_LOCK = select(documents).where(documents.c.id == bindparam("id")).with_for_update()
+_READERS = (
+    select(participants.c.matter_id, func.array_agg(participants.c.holder.distinct()))
+    .join(docket_entries, docket_entries.c.matter_id == participants.c.matter_id)
+    .join(
+        exhibits,
+        (exhibits.c.matter_id == docket_entries.c.matter_id)
+        & (exhibits.c.number == docket_entries.c.number),
+    )
+    .where(
+        exhibits.c.document_id == bindparam("id"),
+        participants.c.capacity == any_(docket_entries.c.visible_to),
+        participants.c.holder.startswith("mem_"),
+        participants.c.until.is_(None),
+    )
+    .group_by(participants.c.matter_id)
+    .order_by(participants.c.matter_id)
+)
+_ASK_TO_ERASE = (
+    update(documents)
+    .where(documents.c.id == bindparam("document_id"))
+    .values(erasure_asked_by=bindparam("officer"), erasure_waits_until=bindparam("until"))
+)
 _ERASE_CHUNKS = delete(document_chunks).where(document_chunks.c.document_id == bindparam("id"))
 _ERASE = (
     update(documents)
     .where(documents.c.id == bindparam("document_id"))
-    .values(erased_at=bindparam("now"), erased_because=bindparam("reason"))
+    .values(
+        erased_at=bindparam("now"), erased_because=bindparam("reason"), erasure_waits_until=null()
+    )
 )
 _UNFILED = documents.c.in_dispute.is_(None)
 _CLEAR = (
@@ -157,6 +183,21 @@ async def add_document(work: Work, row: dict[str, Any], content: IO[bytes]) -> N
 async def files_with(work: Work, document_id: str) -> list[str]:
     """The ids of the files whose entries show a document."""
     return [row.file_id for row in await work.rows(_FILES, id=document_id)]
+
+
+async def lock_document(work: Work, document_id: str) -> Any:
+    """Lock the row of a document."""
+    return await work.row(_LOCK, id=document_id)
+
+
+async def units_reading(work: Work, document_id: str) -> dict[str, list[str]]:
+    """For each matter that shows a document, the units that can read it there."""
+    return {row[0]: row[1] for row in await work.rows(_READERS, id=document_id)}
+
+
+async def ask_to_erase(work: Work, document_id: str, officer: Subject, until: datetime) -> None:
+    """Store that an officer wants a document erased, and until when a second one can agree."""
+    await work.run(_ASK_TO_ERASE, document_id=document_id, officer=officer, until=until)
 
 
 async def erase_document(work: Work, document_id: str, reason: str) -> None:

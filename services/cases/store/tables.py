@@ -161,6 +161,8 @@ documents = Table(
     Column("created_at", Instant, nullable=False),
     Column("erased_at", Instant),
     Column("erased_because", Text),
+    Column("erasure_asked_by", SubjectText, comment="The first of the two officers"),
+    Column("erasure_waits_until", Instant),
     UniqueConstraint("id", "in_dispute"),
 )
 Index(

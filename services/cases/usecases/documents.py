@@ -3,16 +3,23 @@
 from collections.abc import Sequence
 from typing import IO, Any
 
-from services.cases.domain.document import Filed, check_filing, media_type_of
+from services.cases.domain.document import (
+    ERASURE_WAITS,
+    Filed,
+    check_filing,
+    is_second,
+    media_type_of,
+)
 from services.cases.domain.errors import WrongCapacity
-from services.cases.domain.lifecycle import DISPUTE
+from services.cases.domain.lifecycle import DISPUTE, procedure_of
 from services.cases.domain.matter import Matter
 from services.cases.store import documents
 from services.cases.store.documents import Exhibit
 from services.cases.store.matters import reporters_in
 from services.cases.usecases.secrecy import refuse_names
+from shared.contracts.cases import ExhibitErased, Recipient
 from shared.db.work import Reading, Work
-from shared.kernel.actor import Actor, Role
+from shared.kernel.actor import Actor, Role, subject_of
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 
@@ -51,15 +58,37 @@ async def read_document(reading: Reading, document_id: str, actor: Actor) -> Any
 async def erase_document(work: Work, document_id: str, actor: Actor, reason: str) -> Any:
     """Permanently delete the content of a document. Only case officers may do this. The checksum and the reason are kept.
 
-    All who can see an entry with the document can read the reason. Raises NamesSecretUnit.
+    A document that was filed is erased when a second officer asks for it. All who can see an entry with the document can read
+    this officer's reason, and the units among them get a notice. Raises NamesSecretUnit.
     """
     if not actor.has(Role.CASE_OFFICER):
         raise WrongCapacity
     await read_document(work, document_id, actor)
     reporters = await reporters_in(work, await documents.files_with(work, document_id))
     await refuse_names(work, reporters, (), {"reason": reason})
-    await documents.erase_document(work, document_id, reason)
+    row, officer = await documents.lock_document(work, document_id), subject_of(actor)
+    if row.erased_at is None:
+        is_unfiled = row.in_dispute is None
+        if is_unfiled or is_second(
+            officer, row.erasure_asked_by, row.erasure_waits_until, work.now
+        ):
+            await _erase(work, document_id, reason)
+        else:
+            await documents.ask_to_erase(work, document_id, officer, work.now + ERASURE_WAITS)
     return await read_document(work, document_id, actor)
+
+
+async def _erase(work: Work, document_id: str, reason: str) -> None:
+    await documents.erase_document(work, document_id, reason)
+    for matter_id, units in (await documents.units_reading(work, document_id)).items():
+        await work.announce(
+            ExhibitErased(
+                matter_id=matter_id,
+                kind=procedure_of(matter_id).path,
+                recipients=[Recipient(member_id=unit) for unit in units],
+                erased_at=work.now,
+            )
+        )
 
 
 async def checked_for_filing(

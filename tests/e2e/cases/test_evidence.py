@@ -95,7 +95,8 @@ async def test_evidence_does_not_reveal_the_reporter(suite: Suite) -> None:
         )
         erasure = {"reason": "含第三人个人信息。"}
         await story.unit(C).post(f"{path}/erasure", erasure, expect=403)
-        await story.officer(1).post(f"{path}/erasure", erasure)
+        for officer in (story.officer(1), story.officer(2)):
+            await officer.post(f"{path}/erasure", erasure)
         gone = (await story.unit(C).ask("GET", path, expect=409)).json()
         assert (gone["code"], gone["sha256"]) == ("document_erased", exhibit["sha256"])
 

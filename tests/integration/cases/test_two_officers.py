@@ -4,7 +4,7 @@ from typing import Any
 
 from services.cases.domain.result import NOT_AGREED
 from shared.kernel.actor import Role
-from tests.support.a_case import HEARD, SAID, Case
+from tests.support.a_case import HEARD, SAID, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 
@@ -66,3 +66,47 @@ async def test_the_forms_begin_with_the_words_to_stand_by(
     await case.as_officer(1, "publication", MILD)
     assert "wait for a second officer" in await pages.open(officer, case.path)
     assert ">Mended.</textarea>" in await pages.open(officer, f"{case.path}?do=addendum")
+
+
+async def test_two_officers_erase_evidence_and_the_respondent_hears_why(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    case = await Case.opened(office)
+    await case.serve()
+    evidence = await case.unit.post("/v1/documents", content=b"%PDF-1.7 proof", expect=201)
+    await case.do(
+        case.unit, "response", {**HEARD, "documents": [{"id": evidence["id"], "title": "证据"}]}
+    )
+    path = f"/v1/documents/{evidence['id']}"
+
+    async def erase(officer: int, reason: str = "含第三人信息。") -> Any:
+        return await office.officer(officer).post(f"{path}/erasure", {"reason": reason})
+
+    for _ in range(2):
+        asked = await erase(4)
+        assert (asked["erased_at"], bool(asked["erasure_waits_until"])) == (None, True)
+    await office.days(7)
+    assert (await erase(3))["erased_at"] is None  # the first request has ended
+    assert (await case.unit.ask("GET", path)).content == b"%PDF-1.7 proof"
+    assert await office.announced("cases.matter.exhibit_erased.v1") == []
+
+    erased = await erase(4)
+    assert erased["erased_at"]
+    assert await erase(5, "另一理由。") == erased
+    await case.unit.get(path, expect=409)
+    (told,) = await office.announced("cases.matter.exhibit_erased.v1")
+    assert (told["matter_id"], told["recipients"]) == (case.id, [{"member_id": office.units[C]}])
+    assert ": 含第三人信息。)" in await pages.open(C, case.path)
+
+
+async def test_an_erasure_does_not_give_a_hidden_entry_away(office: CaseOffice) -> None:
+    case = await Case.opened(office)
+    await case.serve()
+    own = await office.officer(1).post("/v1/documents", content=b"1", expect=201)
+    await case.as_officer(1, "note", {**SAID, "documents": [{"id": own["id"], "title": "公函"}]})
+    for officer in (1, 2):
+        found = await office.officer(officer).post(
+            f"/v1/documents/{own['id']}/erasure", {"reason": "误传。"}
+        )
+    assert found["erased_at"]
+    assert await office.announced("cases.matter.exhibit_erased.v1") == []
