@@ -11,7 +11,11 @@ from starlette.routing import BaseRoute, Mount, Route, Router
 
 from deploy.portal.words import LANGUAGES
 
-ELSEWHERE = {"/convention/translations": "/convention", "/cases-agenda": "/agenda"}
+ELSEWHERE = {
+    "/convention/translations": "/convention",
+    "/cases-agenda": "/agenda",
+    "/notifications-agenda": "/agenda",
+}
 """Where a notice is about a list of the API that has no page of its own, and the page that shows it."""
 
 

@@ -62,7 +62,10 @@ class DueOut(BasisOut):
     is_mine: Annotated[bool, Field(description="True if this includes you or your unit.")]
     then: Annotated[
         str | None,
-        Field(description="What the service does then. Null: only the chance to act is over."),
+        Field(
+            description="What the service does then. Null: only the chance to act is over. "
+            "`waiting`, `second_officer`: nothing; the item stays until an officer has done it, also after its last day."
+        ),
     ]
     reminders: list[datetime]
     withheld_actions: WithheldActions = ()

@@ -1,21 +1,18 @@
 """What falls due in the matters that a caller can see."""
 
-from collections.abc import Sequence
-from datetime import date, datetime
 from functools import cache
 from typing import Any
 
 from sqlalchemy import (
-    ARRAY,
     ColumnElement,
-    Date,
     Integer,
     Select,
-    Text,
     and_,
     any_,
     bindparam,
     exists,
+    func,
+    literal,
     or_,
     select,
     tuple_,
@@ -23,18 +20,23 @@ from sqlalchemy import (
 
 from services.cases.domain.lifecycle import (
     DEADLINES,
+    DISPUTE,
     INSPECTION,
     ORGAN_DEADLINES,
+    REPORT,
     Action,
     Capacity,
+    CaseStatus,
     procedure_of,
 )
 from services.cases.domain.matter import Deadline
+from services.cases.domain.mornings import OpenWork
 from services.cases.domain.terms import reminders_of
 from services.cases.store.members import MUST_ANSWER
 from services.cases.store.queries import (
     HOLDERS,
     IS_INFORMANT,
+    IS_OVERDUE,
     IS_TAKEN,
     IS_TAKEN_BY_CALLER,
     TAKES_PART,
@@ -42,6 +44,8 @@ from services.cases.store.queries import (
     title_for,
     withheld_in,
 )
+from services.cases.store.recusals import IS_DECLARED
+from services.cases.store.results import WORDS_WAIT
 from services.cases.store.tables import IS_RUNNING, deadlines, matters, participants, recusals
 from services.cases.store.visibility import CallerTraits, caller, visible_to
 from shared.db.base import Instant
@@ -56,27 +60,47 @@ _BOUND = [
 ]
 """The deadlines, each with the capacities of those whose own they are."""
 
-_WAITS = select(
-    exists().where(
-        deadlines.c.matter_id == matters.c.id,
-        IS_RUNNING,
-        or_(
-            deadlines.c.due_on == any_(bindparam("days", type_=ARRAY(Date))),
-            matters.c.updated_at > bindparam("since"),
-        ),
-        bindparam("reader", type_=Text) == any_(matters.c.visible_to),
-        ~exists().where(
-            recusals.c.lifted_at.is_(None),
-            or_(recusals.c.file_id == matters.c.file_id, recusals.c.unit == any_(matters.c.units)),
-        ),
+_READERS = (Capacity.ORGAN, Capacity.MEDIATOR_POOL)
+_IS_STUCK = or_(
+    and_(deadlines.c.rule.in_(sorted(ORGAN_DEADLINES)), IS_OVERDUE),
+    and_(deadlines.c.rule == "violation.publication_term", WORDS_WAIT),
+)
+"""SQL: a deadline of the organ does not run any more, but what was due is not done."""
+
+_open = (
+    select(
+        matters.c.id.startswith(DISPUTE.prefix).label("in_disputes"),
+        # Not the recusals that follow from taking on a matter, or from a challenge: these persons know of the matter.
+        exists()
+        .where(
+            IS_DECLARED, recusals.c.lifted_at.is_(None), recusals.c.unit == any_(matters.c.units)
+        )
+        .label("is_hidden"),
+        deadlines.c.due_on,
+        (~IS_RUNNING).label("is_stuck"),
+        select(participants.c.since)
+        .where(TAKES_PART, participants.c.capacity == Capacity.MEDIATOR_POOL)
+        .scalar_subquery()
+        .label("vacant_since"),
+        matters.c.updated_at,
     )
+    .join_from(deadlines, matters, matters.c.id == deadlines.c.matter_id)
+    .where(
+        or_(IS_RUNNING, _IS_STUCK),
+        or_(*(literal(c.value) == any_(matters.c.visible_to) for c in _READERS)),
+    )
+    .subquery("open")
+)
+_ALIKE = list(_open.c["in_disputes", "is_hidden", "due_on", "is_stuck", "vacant_since"])
+_OPEN_WORK = (
+    select(*_ALIKE, func.max(_open.c.updated_at)).group_by(*_ALIKE).order_by(_open.c.due_on)
 )
 _IS_TOLD = select(exists().where(announcement_counts.c.aggregate_id == bindparam("morning")))
 
 
-async def work_waits(work: Work, reader: Capacity, since: datetime, days: Sequence[date]) -> bool:
-    """True if a matter that no officer is recused from has changed ``since``, or if one of ``days`` is a last day of it."""
-    return bool(await work.value(_WAITS, reader=reader.value, since=since, days=list(days)))
+async def open_work(work: Work) -> list[OpenWork]:
+    """What is to be done in the matters that officers or mediators can see, the next last day first."""
+    return [OpenWork(*row) for row in await work.rows(_OPEN_WORK)]
 
 
 async def is_told(work: Work, morning: str) -> bool:
@@ -86,7 +110,7 @@ async def is_told(work: Work, morning: str) -> bool:
 
 @cache
 def _running(sight: CallerTraits, *, is_taken: bool = False, mine: bool = False) -> Select[Any]:
-    """Select the running deadlines of the matters that the caller can see, the next first.
+    """Select the running deadlines of the matters that the caller can see, the next first. For officers also those that are stuck.
 
     ``is_taken``: only of those that it has taken on. ``mine``: only those that bind it.
     """
@@ -95,7 +119,7 @@ def _running(sight: CallerTraits, *, is_taken: bool = False, mine: bool = False)
         select(*deadlines.c["matter_id", "rule"])
         .join(matters, matters.c.id == deadlines.c.matter_id)
         .where(
-            IS_RUNNING,
+            or_(IS_RUNNING, _IS_STUCK) if Capacity.ORGAN in sight.by_role else IS_RUNNING,
             deadlines.c.ends_at > bindparam("after", type_=Instant),
             deadlines.c.ends_at <= bindparam("until", type_=Instant),
             visible_to(sight, of_any_kind=True),
@@ -111,6 +135,7 @@ def _running(sight: CallerTraits, *, is_taken: bool = False, mine: bool = False)
         select(
             *deadlines.c["rule", "article", "due_on", "ends_at", "remind_at"],
             *matters.c["id", "status", "rulebook_version"],
+            IS_RUNNING.label("is_running"),
             is_mine.label("is_mine"),
             title_for(sight, of_any_kind=True),
             *involvement_for(sight),
@@ -121,7 +146,10 @@ def _running(sight: CallerTraits, *, is_taken: bool = False, mine: bool = False)
 
 
 def _is_mine(sight: CallerTraits) -> ColumnElement[bool]:
-    """SQL: a deadline binds the caller. Until an officer has taken on a matter, its deadlines bind all officers."""
+    """SQL: a deadline binds the caller. Until an officer has taken on a matter, its deadlines bind all officers.
+
+    So do those of a report that was screened before, and of a published case: they can need another officer.
+    """
     by_name = exists().where(
         TAKES_PART,
         participants.c.holder == any_(HOLDERS),
@@ -130,7 +158,10 @@ def _is_mine(sight: CallerTraits) -> ColumnElement[bool]:
     mine = or_(by_name, and_(deadlines.c.matter_id.startswith(INSPECTION.prefix), MUST_ANSWER))
     if Capacity.ORGAN not in sight.by_role:
         return mine
-    return or_(mine, and_(deadlines.c.rule.in_(sorted(ORGAN_DEADLINES)), ~IS_TAKEN))
+    is_for_all = or_(
+        ~IS_TAKEN, matters.c.id.startswith(REPORT.prefix), matters.c.status == CaseStatus.PUBLISHED
+    )
+    return or_(mine, and_(deadlines.c.rule.in_(sorted(ORGAN_DEADLINES)), is_for_all))
 
 
 async def coming(reading: Reading, actor: Actor, span: Span) -> list[Due]:
@@ -155,6 +186,7 @@ def _due(row: Any, actor: Actor, reading: Reading) -> Due:
     deadline = Deadline(row.rule, row.article, row.due_on, row.ends_at, row.remind_at)
     rule = DEADLINES[row.rule]
     withheld = withheld_in(row, actor) if row.rule in ORGAN_DEADLINES else {}
+    waits = "second_officer" if row.status == CaseStatus.PUBLISHED else "waiting"
     return Due(
         path=f"{procedure_of(row.id).path}/{row.id}",
         title_zh=row.title,
@@ -162,7 +194,7 @@ def _due(row: Any, actor: Actor, reading: Reading) -> Due:
         ends_at=row.ends_at,
         binds=tuple(sorted(rule.binds)),
         is_mine=row.is_mine,
-        then=rule.then,
+        then=rule.then if row.is_running else waits,
         reminders=tuple(reminders_of(deadline, reading.zone)),
         withheld={a: why for a, why in withheld.items() if a != Action.DISCONTINUANCE},
     )

@@ -24,11 +24,15 @@ from sqlalchemy import (
 
 from services.cases.domain.acts import Said
 from services.cases.domain.lifecycle import (
+    DISPUTE,
     ENDED,
+    REPORT,
     TAKES_PART,
     VIOLATION_CASE,
     Capacity,
+    DisputeStatus,
     Procedure,
+    ReportStatus,
     procedure_of,
 )
 from services.cases.domain.matter import Deadline, Entry, Matter, Participant
@@ -45,6 +49,9 @@ from services.cases.store.visibility import KIND, CallerTraits, caller, visible_
 from shared.db.work import Work
 from shared.kernel.actor import Actor, Subject
 from shared.kernel.errors import NotFound
+
+POOL = "role mediator"
+"""Stands for all mediators, until one takes the dispute."""
 
 _ID: Any = bindparam("id")
 _PARTICIPANTS = (
@@ -94,6 +101,21 @@ _HANDLED = (
 )
 _LEAVE = delete(participants).where(
     participants.c.matter_id == _ID, participants.c.holder == bindparam("holder")
+)
+_HIDE_ENDED = delete(participants).where(
+    participants.c.holder == POOL,
+    participants.c.matter_id == matters.c.id,
+    matters.c.status.in_([status for status in DisputeStatus if DISPUTE.is_final(status)]),
+)
+_UNDATED = (
+    select(matters.c.id)
+    .where(
+        matters.c.id.startswith(REPORT.prefix),
+        matters.c.status == ReportStatus.RECEIVED,
+        ~exists().where(deadlines.c.matter_id == matters.c.id),
+    )
+    .limit(200)
+    .with_for_update(skip_locked=True)
 )
 _IN_FILE = (
     select(*matters.c["id", "units"])
@@ -288,6 +310,16 @@ async def save_participant(work: Work, matter_id: str, participant: Participant)
 async def delete_participant(work: Work, matter_id: str, holder: str) -> None:
     """Delete a participant. Use this only for roles: persons and units that left stay on record."""
     await work.run(_LEAVE, id=matter_id, holder=holder)
+
+
+async def hide_ended_disputes(work: Work) -> None:
+    """Hide the disputes that are over from the mediators who have not taken them on."""
+    await work.run(_HIDE_ENDED)
+
+
+async def undated_tips(work: Work) -> list[str]:
+    """Lock the reports that wait without a last day. Returns their ids."""
+    return [row.id for row in await work.rows(_UNDATED)]
 
 
 async def save_deadline(work: Work, matter_id: str, deadline: Deadline) -> None:

@@ -41,7 +41,9 @@ _MOVE = (
     .where(recusals.c.file_id == bindparam("old_file"))
     .values(file_id=bindparam("new_file"))
 )
-_IS_DECLARED = func.cardinality(recusals.c.kinds) == len(PROCEDURES)
+IS_DECLARED = func.cardinality(recusals.c.kinds) == len(PROCEDURES)
+"""SQL: the person has declared this conflict of interest itself."""
+
 _TAKE_BACK = (
     update(recusals)
     .where(
@@ -49,7 +51,7 @@ _TAKE_BACK = (
         recusals.c.subject == bindparam("person", type_=SubjectText),
         recusals.c.unit.is_not(None),
         recusals.c.lifted_at.is_(None),
-        _IS_DECLARED,
+        IS_DECLARED,
     )
     .values(lifted_at=bindparam("now"), lifted_because=bindparam("because"))
     .returning(recusals)
@@ -69,7 +71,7 @@ _LEFT = select(participants.c.matter_id).where(
 )
 
 OWN = (
-    select(recusals, (_IS_DECLARED & recusals.c.lifted_at.is_(None)).label("can_be_taken_back"))
+    select(recusals, (IS_DECLARED & recusals.c.lifted_at.is_(None)).label("can_be_taken_back"))
     .where(recusals.c.subject == _SUBJECT, recusals.c.unit.is_not(None))
     .order_by(recusals.c.id.desc())
 )

@@ -13,7 +13,7 @@ from services.cases.domain.settlement import (
     open_offer,
     result_of,
 )
-from services.cases.store.matters import delete_participant, lock_matter
+from services.cases.store.matters import POOL, delete_participant, lock_matter
 from services.cases.store.members import members_among
 from services.cases.usecases.docket import (
     Content,
@@ -23,7 +23,7 @@ from services.cases.usecases.docket import (
     leave,
     open_matter,
 )
-from services.cases.usecases.recusals import POOL, separate_sides
+from services.cases.usecases.recusals import separate_sides
 from shared.db.work import Work
 from shared.kernel.actor import Actor, member_of, subject_of
 from shared.kernel.errors import NotFound

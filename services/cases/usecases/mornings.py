@@ -1,37 +1,40 @@
-"""The notice to officers and mediators on the morning of a working day."""
+"""The notices to officers, mediators and the secretary on the morning of a working day."""
 
-from collections.abc import Mapping
-from datetime import timedelta
-from typing import Literal
+from datetime import date, datetime
 
-from services.cases.domain.lifecycle import Capacity
-from services.cases.store.agenda import is_told, work_waits
-from shared.contracts.cases import WorkWaits
+from services.cases.domain.mornings import mornings_for
+from services.cases.store.agenda import is_told, open_work
+from shared.contracts.cases import MediatorMissing, WorkWaits
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.work import Work
 from shared.kernel.terms import morning_of
 
-READERS: Mapping[Literal["case_officer", "mediator"], Capacity] = {
-    "case_officer": Capacity.ORGAN,
-    "mediator": Capacity.MEDIATOR_POOL,
-}
-SOON = (0, 3, 7)
-"""How many days before a last day its notice comes."""
-
 
 async def tell_officers(work: Work) -> int:
-    """Tell each role once if something is new since the last working morning, or ends soon. Always returns 0."""
-    rulebook, opens_at = await rulebook_in_force(work), morning_of(work.today, work.zone)
-    if work.now < opens_at or rulebook.working_day(work.today) != work.today:
+    """Tell each role once a day if something is new, ends soon or is stuck. Always returns 0."""
+    if work.now < morning_of(work.today, work.zone):
         return 0
-    since = [work.today]  # with the days off before it
-    while len(since) == 1 or rulebook.working_day(since[-1]) != since[-1]:
-        since.append(since[-1] - timedelta(days=1))
-    last_days = [day + timedelta(days=days) for day in since[:-1] for days in SOON]
-    for role, reader in READERS.items():
-        morning = f"{role}_{work.today}"
-        if not await is_told(work, morning) and await work_waits(
-            work, reader, morning_of(since[-1], work.zone), last_days
-        ):
-            await work.announce(WorkWaits(morning=morning, role=role))
+    for (role, day), due_on in (await _mornings(work)).items():
+        morning = f"{role}_{day}"
+        if day == work.today and not await is_told(work, morning):
+            await work.announce(
+                MediatorMissing(morning=morning, due_on=due_on, has_ended=False)
+                if role == "secretary"
+                else WorkWaits(morning=morning, role=role)
+            )
     return 0
+
+
+async def next_morning_at(work: Work) -> datetime | None:
+    """The next morning with a notice if nobody acts, or None."""
+    mornings = (morning_of(day, work.zone) for _, day in await _mornings(work))
+    return min((at for at in mornings if at > work.now), default=None)
+
+
+async def _mornings(work: Work) -> dict[tuple[str, date], date]:
+    """For each role and day with a notice, the first last day of what it is about."""
+    rulebook, found = await rulebook_in_force(work), dict[tuple[str, date], date]()
+    for one in await open_work(work):
+        for morning in mornings_for(one, rulebook, work.today, work.zone):
+            found.setdefault(morning, one.due_on)
+    return found

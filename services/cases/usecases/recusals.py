@@ -16,15 +16,12 @@ from services.cases.domain.lifecycle import (
     Procedure,
     procedure_of,
 )
-from services.cases.store.matters import delete_participant, lock_matter
+from services.cases.store.matters import POOL, delete_participant, lock_matter
 from services.cases.store.recusals import matters_left_at, own_recusal, recuse_from_unit, take_back
 from services.cases.usecases.docket import join, rejoin
 from shared.db.work import Work
 from shared.kernel.actor import Actor, Subject, subject_of
 from shared.kernel.errors import NotFound
-
-POOL = "role mediator"
-"""Stands for all mediators, until one takes the dispute."""
 
 OTHER_SIDE = {
     DISPUTE: (REPORT, VIOLATION_CASE, ASSESSMENT),

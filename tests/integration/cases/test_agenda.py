@@ -24,7 +24,10 @@ _ASKED_AGAIN = text(
     "SELECT CAST(body AS json) -> 'data' FROM outgoing_events WHERE type = 'cases.inspection.answer_due.v1'"
 )
 FORGET = text(
-    "DELETE FROM announcement_counts WHERE aggregate_id LIKE '%officer%' OR aggregate_id LIKE 'mediator%'"
+    """
+    WITH sent AS (DELETE FROM outgoing_events WHERE type = 'cases.work.waits.v1')
+    DELETE FROM announcement_counts WHERE aggregate_id LIKE '%officer%' OR aggregate_id LIKE 'mediator%'
+    """
 )
 KINDS = "reports", "violation-cases", "disputes", "inspections", "assessments"
 AGENDA, CASES = "/v1/cases-agenda", "/v1/violation-cases"
