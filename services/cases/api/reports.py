@@ -19,8 +19,9 @@ router = new_router("Report a violation", "/reports", UNITS_ORGAN_AND_PERSONS, l
 async def file_report(body: FileReport, desk: CurrentDesk) -> MatterOut:
     """The organ opens an investigation or refuses it with reasons, within `violation.screening_term`.
 
-    Only another member has the rights of a reporter. Others only give information: a unit about itself, a person that acts
-    for no member, or an officer who passes on an anonymous tip. They only see whether the report is open or closed.
+    Another member has the rights of a reporter, and so has the supervising authority when it passes on a complaint. Others only
+    give information: a unit about itself, a person that acts for no member, or an officer who passes on an anonymous tip. They
+    only see whether the report is open or closed.
 
     If you represent one member and leave out `Gongyue-Member`, its report is filed. Two reports are then your own, and the
     unit does not see them: one about this unit, and one after it has left. Send `Gongyue-Member: none` to keep any other

@@ -11,12 +11,12 @@ from sqlalchemy import (
     ARRAY,
     Column,
     ColumnElement,
+    Select,
     Table,
     Text,
     and_,
     any_,
     bindparam,
-    exists,
     func,
     literal,
     not_,
@@ -79,6 +79,8 @@ def caller(actor: Actor, kind: str = "") -> dict[str, Any]:
     }
 
 
+_IS_OWN = participants.c.holder == any_(bindparam("holders", type_=ARRAY(Text)))
+
 KIND = bindparam("kind", type_=Text)
 """The id prefix of the matters, for queries about one kind.
 
@@ -95,18 +97,15 @@ def visible_to(
     """
     if sight.by_role:
         allowed = or_(*(literal(c.value) == any_(rows.c.visible_to) for c in sorted(sight.by_role)))
+        if Capacity.ORGAN not in sight.by_role:  # the authority also sees its own reports
+            is_reporter = participants.c.capacity == Capacity.REPORTER
+            allowed = or_(allowed, _takes_part(rows).where(is_reporter).exists())
     else:
-        own = participants.c.holder == any_(bindparam("holders", type_=ARRAY(Text)))
-        of_own = func.array(select(participants.c.matter_id).where(own).scalar_subquery())
+        of_own = func.array(select(participants.c.matter_id).where(_IS_OWN).scalar_subquery())
         allowed = and_(
             # This condition uses the index. The next one alone would scan all matters.
             matters.c.id == any_(of_own),
-            exists().where(
-                participants.c.matter_id == matters.c.id,
-                own,
-                participants.c.capacity == any_(rows.c.visible_to),
-                *_until_left(rows),
-            ),
+            _takes_part(rows).exists(),
         )
     if CallerTraits.CAN_BE_RECUSED not in sight:
         return allowed
@@ -117,6 +116,16 @@ def visible_to(
         for kind in PROCEDURES
     )
     return and_(allowed, *kinds)
+
+
+def _takes_part(rows: Table) -> Select[Any]:
+    """Select the caller's part in the matter, if it lets the caller see the row."""
+    return select(participants.c.holder).where(
+        participants.c.matter_id == matters.c.id,
+        _IS_OWN,
+        participants.c.capacity == any_(rows.c.visible_to),
+        *_until_left(rows),
+    )
 
 
 def _is_recused(kind: ColumnElement[str]) -> ColumnElement[bool]:

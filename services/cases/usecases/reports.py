@@ -26,8 +26,8 @@ async def file_report(
 ) -> Matter:
     """File a report about a unit that is or was a member.
 
-    Only another member has the rights of a reporter. A unit that reports itself, a person that acts for no unit, and an
-    officer who passes on an anonymous tip only give information.
+    Only another member and the authority have the rights of a reporter. A unit that reports itself, a person that acts for no
+    unit, and an officer who passes on an anonymous tip only give information.
     """
     respondent = content.said.respondent
     await memberships_of_respondent(work, respondent)
@@ -48,6 +48,8 @@ async def file_report(
         people[str(actor.member_id)], action = Capacity.REPORTER, Action.FILING
     elif actor.member_id == respondent:
         people = {respondent: Capacity.INFORMANT}
+    elif actor.has(Role.AUTHORITY) and not actor.has(Role.CASE_OFFICER):
+        people[str(subject_of(actor))], action = Capacity.REPORTER, Action.FILING
     elif not actor.has(Role.CASE_OFFICER):
         people[str(subject_of(actor))] = Capacity.INFORMANT
     return await open_matter(work, REPORT, people, action, actor, content)

@@ -7,7 +7,6 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from sqlalchemy import exists
 
 from services.cases.domain import matter, rules
 from services.cases.domain.lifecycle import VIOLATION_CASE, Action
@@ -54,7 +53,8 @@ def _ignore_exceptions_for_readers(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def _check_readers_of_any_entry(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(visibility, "exists", lambda: exists().correlate(table))
+    takes_part = visibility._takes_part
+    monkeypatch.setattr(visibility, "_takes_part", lambda _rows: takes_part(table))
 
 
 @pytest.mark.soak

@@ -55,6 +55,7 @@ CASE_AUTHORITY: Mapping[str, Row] = {
         other=201,
         left=409,
         case_officer=201,
+        authority=201,
         **dict.fromkeys(set(PERSONS) - {"mediator"}, 201),
     ),
     "read_report": hidden_from_units(full=200, case_officer=200),
