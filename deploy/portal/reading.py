@@ -29,7 +29,7 @@ class _Path(string.Formatter):
     def get_field(self, field_name: str, args: Any, kwargs: Any) -> Any:
         try:
             return super().get_field(field_name, args, kwargs)
-        except (KeyError, TypeError):
+        except (LookupError, TypeError):
             raise _Skip from None
 
     def format_field(self, value: Any, format_spec: str) -> str:

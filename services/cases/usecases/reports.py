@@ -78,7 +78,10 @@ async def join_to_case(
     case_id: str,
     expected: Expected,
 ) -> Matter:
-    """Add a report to an open case about the same facts. If the case has a published result, answer the report at once."""
+    """Add a report to an open case about the same facts. If the case has a published result, answer the report at once.
+
+    Raises SourceUnknown for a case about another unit, and for one that has ended without a result: it would never answer.
+    """
     await read_matter(work, actor, REPORT, report_id)
     case = await lock_source(work, case_id, actor)
     report = await _screen(work, report_id, Action.JOINING, actor, content, expected)
@@ -86,7 +89,7 @@ async def join_to_case(
     others = await reporters_in(work, [case.file_id], case.source_id)
     await refuse_names(work, others.difference(reporter), reporter, content.as_sent())
     respondents = {p.holder for p in case.participants if p.capacity is Capacity.RESPONDENT}
-    if respondent_of(report) not in respondents:
+    if respondent_of(report) not in respondents or case.procedure.is_final(case.status):
         raise SourceUnknown
     await join_file(work, report, case_id)
     report = await lock_matter(work, report_id)  # reload it with its new file

@@ -4,7 +4,7 @@ from typing import Any
 
 from deploy.embedded.association import CONDUCT, TEXT
 from shared.kernel.actor import Role
-from tests.support.a_case import LATEST, SAID, C
+from tests.support.a_case import FINDINGS, HEARD, LATEST, SAID, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 
@@ -32,3 +32,27 @@ async def test_the_authority_passes_on_a_complaint_and_reads_the_answer(
     assert [report["id"] for report in await authority.pages("/v1/reports")] == [filed["id"]]
     assert (await authority.post(f"{path}/objection", SAID))["status"] == "contested"
     await office.app.as_("a colleague", Role.AUTHORITY).get(path, expect=404)
+
+
+async def test_a_report_shows_the_cases_that_it_can_join(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    heard, ended, foreign = [await Case.opened(office, unit) for unit in (C, C, B)]
+    await heard.serve()
+    await heard.do(heard.unit, "response", HEARD)
+    await heard.as_officer(1, "findings", FINDINGS)
+    await ended.as_officer(2, "discontinuance")
+    filed = await office.unit(A).post("/v1/reports", a_report(office), expect=201)
+    path, cases = f"/v1/reports/{filed['id']}", (heard, ended, foreign)
+
+    async def shown(who: Any, path: str) -> list[bool]:
+        page = await pages.open(who, path)
+        return [case.id in page for case in cases]
+
+    assert await shown(OFFICER, path) == [True, True, False]
+    assert await shown(OFFICER, f"{path}?do=joining") == [True, False, False]
+    assert await shown(A, path) == [False, False, False]
+    second = await Case.opened(office)
+    assert await shown(OFFICER, f"{second.path}?do=joining") == [True, False, False]
+    dead_end = {**SAID, "case_id": ended.id}
+    await office.officer().post(f"{path}/joining", dead_end, expect=422, headers=LATEST)
