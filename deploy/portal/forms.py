@@ -9,6 +9,7 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from http import HTTPStatus
 from typing import Any
 from unicodedata import normalize
 from zoneinfo import ZoneInfo
@@ -24,6 +25,10 @@ PUBLIC_PATHS = ("oversight-reports", "oversight-reports/follow-up")
 CHOICE = "unit:"
 """The name of the field with the chosen unit begins with this. The text that was typed follows."""
 
+TOO_LARGE = {
+    "zh": "{} 过大，尚未提交任何内容。请拆分或压缩该文件，其余内容已保留。",
+    "en": "{} is too large, so nothing was handed in. Split it or make it smaller. The rest is kept.",
+}
 MOST_UNITS = 20
 ANY_FILE = "application/octet-stream"
 """The type of all files. The API looks into them, because each system has other names for the same types."""
@@ -170,15 +175,26 @@ class Forms:
         return found
 
     async def _exhibits(self, field: Field, given: Sequence[Any]) -> list[dict[str, str]]:
-        """The uploaded documents of a field. A form that was refused has sent some of them before."""
-        exhibits = []
+        """The uploaded documents of a field. A form that was refused has sent some of them before.
+
+        Raises Refused with the names of the files that are too large. The others are kept.
+        """
+        exhibits, too_large = [], []
         for file in given:
             if isinstance(file, UploadFile):
-                exhibits += await self._upload(file)
+                try:
+                    exhibits += await self._upload(file)
+                except Refused as refusal:
+                    if refusal.status != HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
+                        raise
+                    too_large.append(str(file.filename))
             else:
                 document, _, title = str(file).partition(" ")
                 exhibits.append({"id": document, "title": title})
         self.uploaded[field.path] = "\n".join(f"{e['id']} {e['title']}" for e in exhibits)
+        if too_large:
+            message = TOO_LARGE[self.api.language].format(", ".join(too_large))
+            raise Refused(413, {"errors": [{"pointer": f"/{field.path}", "message": message}]})
         return exhibits
 
     async def _upload(self, file: UploadFile) -> list[dict[str, str]]:

@@ -91,13 +91,12 @@ class ActsForBothSides(Invalid):
 
 
 class DoneBefore(Conflict):
-    """A unit can do this only once in a matter.
+    """Your unit has done this before. It can ask for more time once in each of its terms, and do the rest once in a matter.
 
     This applies to challenges, objections, requests for reconsideration, consent to mediation and answers to an inspection.
-    A respondent can ask for more time once in each of its terms.
     """
 
-    zh = "一个单位在一事项中只能办理一次此事。"
+    zh = "贵单位已办理过此事。申请延期在每个期限内可以提出一次，其他事项在一案中只能办理一次。"
     title = Text("此事项只能办理一次", "Possible only once")
 
 

@@ -1,8 +1,10 @@
 """The pages of matters show people what they need to act."""
 
+from datetime import date, timedelta
 from typing import Any
 
 from deploy.embedded.association import CONDUCT, TEXT
+from services.cases.domain.document import MOST_BYTES
 from shared.kernel.actor import Role
 from tests.support.a_case import FINDINGS, HEARD, LATEST, SAID, C, Case
 from tests.support.case_office import CaseOffice
@@ -56,3 +58,37 @@ async def test_a_report_shows_the_cases_that_it_can_join(
     assert await shown(OFFICER, f"{second.path}?do=joining") == [True, False, False]
     dead_end = {**SAID, "case_id": ended.id}
     await office.officer().post(f"{path}/joining", dead_end, expect=422, headers=LATEST)
+
+
+async def test_a_scan_that_is_too_large_is_named_and_the_rest_is_kept(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    case = await Case.opened(office)
+    await case.serve()
+    path = f"{case.path}?do=response"
+    assert f"At most {MOST_BYTES // 2**20} MB for each file" in await pages.open(C, path)
+    form = {"act": f"POST violation-cases/{case.id}/response", "text": "我方否认。"}
+    files = [("documents", ("scan.pdf", bytes(MOST_BYTES + 1))), ("documents", ("log.txt", b"1"))]
+    page = (await pages.ask(C, "POST", path, data=form, files=files)).text
+    assert "scan.pdf is too large" in page
+    assert "checked> log.txt" in page
+    assert ">我方否认。</textarea>" in page
+
+
+async def test_more_time_is_offered_once_in_each_term(office: CaseOffice, pages: CasePages) -> None:
+    case = await Case.opened(office)
+
+    async def is_offered() -> bool:
+        return "do=extension-request" in await pages.open(C, case.path)
+
+    await case.serve()
+    assert await is_offered()
+    until = date.fromisoformat((await case.term("response"))[0]) + timedelta(days=5)
+    asked = {**SAID, "deadline": "violation.response_term", "until": str(until)}
+    await case.do(case.unit, "extension-request", asked)
+    assert not await is_offered()
+    refused = await case.do(case.unit, "extension-request", asked, expect=409)
+    assert "once in each of its terms" in refused["detail"]
+    await case.do(case.unit, "response", HEARD)
+    await case.as_officer(1, "findings", FINDINGS)
+    assert await is_offered()
