@@ -11,6 +11,7 @@ from zoneinfo import ZoneInfo
 from icalendar import Calendar, Event
 
 from deploy.portal.api import Api, Refused
+from deploy.portal.choices import reference_of
 from deploy.portal.words import Words
 
 AGENDAS = ("cases-agenda", "amendments-agenda", "membership-agenda", "notifications-agenda")
@@ -83,7 +84,8 @@ def _event(due: Mapping[str, Any], today: datetime, words: Words) -> Event:
     event.add("dtstart", last_day)
     event.add("dtend", last_day + timedelta(days=1))
     event.add("transp", "TRANSPARENT")
-    event.add("summary", str(words.text("最后一日：%s", "Last day: %s", words.name(due["rule"]))))
+    summary = words.text("最后一日：%s", "Last day: %s", words.name(due["rule"]))
+    event.add("summary", f"{summary} {reference_of(about)}".strip())
     event.add("description", str(words.text("第%s条。%s", "Art. %s: %s", due["article"], then)))
     event.add("url", due["url"].replace("/v1/", f"/{words.language}/"))
     return event

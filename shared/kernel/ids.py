@@ -21,3 +21,8 @@ def least_id(prefix: str, at: datetime) -> str:
 def id_pattern(prefix: str) -> str:
     """The regular expression for identifiers with ``prefix``."""
     return f"^{re.escape(prefix)}_[0-9a-f]{{{ID_DIGITS}}}$"
+
+
+def short_id(id: str) -> str:
+    """The random end of an identifier, such as ``#C7B8C1``. It tells matters apart where their content must not be shown."""
+    return f"#{id[-6:].upper()}"

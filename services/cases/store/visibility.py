@@ -120,12 +120,16 @@ def visible_to(
 
 def _takes_part(rows: Table) -> Select[Any]:
     """Select the caller's part in the matter, if it lets the caller see the row."""
-    return select(participants.c.holder).where(
-        participants.c.matter_id == matters.c.id,
-        _IS_OWN,
-        participants.c.capacity == any_(rows.c.visible_to),
-        *_until_left(rows),
-    )
+    return (
+        select(participants.c.holder)
+        .where(
+            participants.c.matter_id == matters.c.id,
+            _IS_OWN,
+            or_(participants.c.capacity == any_(rows.c.visible_to), *_is_claim(rows)),
+            *_until_left(rows),
+        )
+        .correlate_except(participants)
+    )  # else a title, two levels down, counts parts in any matter
 
 
 def _is_recused(kind: ColumnElement[str]) -> ColumnElement[bool]:
@@ -143,6 +147,13 @@ def _recused_from(column: Column[Any], kind: ColumnElement[str]) -> ColumnElemen
         column.is_not(None),
     )
     return func.array(found.scalar_subquery())
+
+
+def _is_claim(rows: Table) -> list[ColumnElement[bool]]:
+    """A mediator reads the claim. The first releases store it with the parties as its only readers."""
+    if rows is not docket_entries:
+        return []
+    return [and_(participants.c.capacity == Capacity.MEDIATOR, docket_entries.c.number == 1)]
 
 
 def _until_left(rows: Table) -> list[ColumnElement[bool]]:

@@ -25,6 +25,7 @@ from shared.contracts.amendments import ConventionDescribed
 from shared.contracts.base import Classification, Event
 from shared.contracts.catalog import CATALOG
 from shared.kernel.actor import Role
+from shared.kernel.ids import short_id
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook
 from shared.kernel.text import Language, Text
 
@@ -166,13 +167,17 @@ def announcement_of(
         return compiled(source, language, zone).render(fields).strip()
 
     letter, number = rendered(template.number), getattr(event, "number", None)
+    # Such a title must not say what the matter is about, and a unit can have several.
+    which = (
+        f" {short_id(event.aggregate_id)}" if event.aggregate == "matter" and template.to else ""
+    )
     return Announcement(
         kind=event.type,
         about_id=event.aggregate_id,
         category=template.category,
         series=letter if number is None else "",
         number=f"{letter}-{number:06d}" if letter and number is not None else None,
-        title=Text(rendered(words.title.zh), rendered(words.title.en, "en")),
+        title=Text(rendered(words.title.zh) + which, rendered(words.title.en, "en") + which),
         body=Text(rendered(words.body.zh), rendered(words.body.en, "en")),
         link=rendered(template.link) or f"/v1/{event.aggregate}s/{event.aggregate_id}",
         audience=audience_of(event, rendered(template.to)),

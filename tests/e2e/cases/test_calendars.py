@@ -8,6 +8,7 @@ from icalendar import Calendar
 
 from deploy.portal.sign_in import MEMBER, TOKEN
 from shared.kernel.actor import Role
+from shared.kernel.ids import short_id
 from tests.support.association import association
 from tests.support.topologies import Suite
 
@@ -39,7 +40,7 @@ async def test_a_member_subscribes_to_its_last_days(suite: Suite) -> None:
         assert answer.headers["content-type"].startswith("text/calendar")
         events = Calendar.from_ical(answer.text).walk("VEVENT")
         assert [str(e["summary"]) for e in events] == [
-            "Last day: Answer to the dispute",
+            f"Last day: Answer to the dispute {short_id(dispute['id'])}",
             "Last day: Vote",
         ]
         (second_opinion,) = vobject.readComponents(answer.text)

@@ -3,9 +3,10 @@
 from datetime import date, timedelta
 from typing import Any
 
-from deploy.embedded.association import CONDUCT, TEXT
+from deploy.embedded.association import CONDUCT, NO_CONFLICT, TEXT
 from services.cases.domain.document import MOST_BYTES
 from shared.kernel.actor import Role
+from shared.kernel.ids import short_id
 from tests.support.a_case import FINDINGS, HEARD, LATEST, SAID, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
@@ -92,3 +93,23 @@ async def test_more_time_is_offered_once_in_each_term(office: CaseOffice, pages:
     await case.do(case.unit, "response", HEARD)
     await case.as_officer(1, "findings", FINDINGS)
     assert await is_offered()
+
+
+async def test_a_mediator_reads_the_claim_and_tells_disputes_apart(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    """The second claim is stored as by the first releases. Nobody takes on the third."""
+    who, claims, ids = ("a mediator", Role.MEDIATOR), ["抓取数据", "拖欠费用", "屏蔽链接"], []
+    for claim in claims:
+        filed = {"parties": [office.units[B]], "text": claim}
+        ids.append((await office.unit(A).post("/v1/disputes", filed, expect=201))["id"])
+        for place in (A, B):
+            await office.unit(place).post(f"/v1/disputes/{ids[-1]}/mediation-consent")
+    await office.execute("UPDATE docket_entries SET visible_to = '{party}' WHERE text = '拖欠费用'")
+    for id in ids[:2]:
+        await office.app.as_(*who).post(f"/v1/disputes/{id}/assignment", NO_CONFLICT)
+    for id, claim, is_taken in zip(ids, claims, (True, True, False), strict=True):
+        for path in (f"/v1/disputes/{id}", "/v1/disputes", "/v1/agenda"):
+            page = await pages.open(who, path)
+            assert (claim in page, short_id(id) in page) == (is_taken, True)
+        assert claim in await pages.open(B, "/v1/disputes")
