@@ -26,8 +26,8 @@ def begun_with(act: Act, found: Mapping[str, Any], asked: Mapping[str, str]) -> 
     if kind == "findings" and alleged:
         count = len(alleged[-1]["details"]["allegations"])
         return {f"findings.{n}.allegation": n + 1 for n in range(count)}
-    words = _words_for_result(entries) if kind in ("publication", "addendum") else {}
-    return {"petitions": item.get("id"), **words, **asked}
+    result = _words_for_result(entries) if kind in ("publication", "addendum") else {}
+    return {"petitions": item.get("id"), **result, **asked}
 
 
 def _words_for_result(entries: list[Any]) -> dict[str, Any]:
@@ -41,9 +41,10 @@ def _words_for_result(entries: list[Any]) -> dict[str, Any]:
 
 
 def basis_of(found: Mapping[str, Any]) -> list[Any]:
-    """What was alleged in a case, and what was found, as a decision about it needs to know."""
+    """What was alleged in a case, what was found and what its result leaves out, as a decision about it needs to know."""
     entries = [entry.get("details") or {} for entry in _items(found.get("docket") or {})]
-    latest = ([e[part] for e in entries if e.get(part)] for part in ("allegations", "findings"))
+    kinds = ("allegations", "findings", "redactions")
+    latest = ([e[part] for e in entries if e.get(part)] for part in kinds)
     return [one for parts in latest if parts for one in parts[-1]]
 
 

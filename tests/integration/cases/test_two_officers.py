@@ -63,9 +63,11 @@ async def test_the_forms_begin_with_the_words_to_stand_by(
     case, officer = await Case.opened(office), ("officer 4", Role.CASE_OFFICER)
     await case.decide("circular")
     assert f">{SAID['text']}</textarea>" in await pages.open(officer, f"{case.path}?do=publication")
-    await case.as_officer(1, "publication", MILD)
+    await case.as_officer(1, "publication", {**MILD, "redactions": LEFT_OUT})
     assert "wait for a second officer" in await pages.open(officer, case.path)
-    assert ">Mended.</textarea>" in await pages.open(officer, f"{case.path}?do=addendum")
+    form = await pages.open(officer, f"{case.path}?do=addendum")
+    assert ">Mended.</textarea>" in form
+    assert LEFT_OUT[0]["what"] in form
 
 
 async def test_two_officers_erase_evidence_and_the_respondent_hears_why(
