@@ -188,3 +188,8 @@ def test_no_template_cites_a_fixed_article() -> None:
     cited = re.compile(r"第\s*\d+\s*条|Art\.\s*\d")
     found = [file.stem for file in FOLDER.iterdir() if cited.search(file.read_text("utf-8"))]
     assert found == []
+
+
+def test_notices_about_two_matters_of_a_unit_have_different_titles() -> None:
+    first, second = (announcement_of(announced(cases.MatterUpdated, UNIT), ZONE) for _ in range(2))
+    assert set(first.title).isdisjoint(second.title)
