@@ -23,6 +23,7 @@ from services.notifications.domain.notice import (
 )
 from shared.contracts.amendments import ConventionDescribed
 from shared.contracts.base import Classification, Event
+from shared.contracts.cases import MatterExplained
 from shared.contracts.catalog import CATALOG
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
@@ -132,12 +133,14 @@ class Background:
     """What notices say besides the fields of their event.
 
     ``rulebook``: for the articles on which the organ acts. ``ballot``: the title of the proposal on which members vote.
+    ``entry``: what the new entry of a matter is; templates have its fields as ``entry_outcome`` and ``entry_term``.
     ``version``: what the version of the convention changes that the notice is about.
     """
 
     rulebook: Rulebook = REFERENCE_RULEBOOK
     ballot: Text | None = None
     version: ConventionDescribed | None = None
+    entry: MatterExplained | None = None
 
     def changes(self, language: Language, zone: ZoneInfo) -> str:
         """One line for each change, each after a line break. Version 1 changes nothing."""
@@ -163,6 +166,8 @@ def announcement_of(
     def rendered(source: str, language: Language = "zh") -> str:
         ballot = background.ballot and background.ballot.in_language(language)
         fields = {**dict(event), "ballot": ballot, RULEBOOK: background.rulebook}
+        entry = background.entry
+        fields |= {"entry_outcome": entry and entry.outcome, "entry_term": entry and entry.term}
         fields["what_changed"] = changes[language]
         return compiled(source, language, zone).render(fields).strip()
 

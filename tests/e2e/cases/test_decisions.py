@@ -128,6 +128,25 @@ async def test_a_report_joins_only_a_case_against_the_same_unit(suite: Suite) ->
         await story.do(officer, again, "joining", text="并案。", case_id=opened["case_id"])
 
 
+async def test_a_decision_is_announced_as_a_decision(suite: Suite) -> None:
+    """Only the text names the measure, because e-mail and groups get the title."""
+    async with association(suite) as story:
+        await story.decided(await story.case(C), "circular")
+
+        async def is_decided() -> bool:
+            return any("decided" in n["title"]["en"] for n in await story.inbox(C))
+
+        await eventually(is_decided)
+        first, *_, last = notices = await story.inbox(C)
+        assert {notice["kind"] for notice in notices} == {"cases.matter.updated.v1"}
+        assert first["title"]["en"].startswith("Answer an allegation by 20")
+        assert any(n["title"]["en"].startswith("Comment on the findings") for n in notices)
+        assert "decided; you can ask for reconsideration until 20" in last["title"]["en"]
+        assert "已作出决定；可于" in last["title"]["zh"]
+        body = (await story.unit(C).get(f"/v1/inbox/{last['id']}"))["body"]
+        assert body["en"].startswith("Decided: internal circular.")
+
+
 async def test_a_case_continues_after_the_report_is_withdrawn(suite: Suite) -> None:
     """Art. 22."""
     async with association(suite) as story:
