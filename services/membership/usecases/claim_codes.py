@@ -32,13 +32,14 @@ from services.membership.domain.mandate_errors import (
 from services.membership.domain.member import Member
 from services.membership.domain.particulars import row_of
 from services.membership.store import claim_codes, imports, members
+from services.membership.usecases.member_news import tell_unit
 from services.membership.usecases.members import follow_handover
 from services.membership.usecases.register import LockedRegister, lock_register
 from services.membership.usecases.representatives import mandate_of
 from shared.contracts.membership import MemberClaimCodeIssued
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.work import Work
-from shared.kernel.actor import Scope, Subject
+from shared.kernel.actor import Actor, Scope, Subject
 from shared.kernel.ids import new_id
 
 CODE_BYTES = 17
@@ -200,6 +201,7 @@ async def claim_membership(
         offered = claimed.invitation
         accepted = replace(offered, subject=claimer, name=name or offered.name)
         happened = member.appoint(mandate_id, accepted, work.now, claimed.issued_by)
+        await tell_unit(work, member, Actor(claimed.issued_by), ["representative_appointed"])
     await claim_codes.save_codes(work, claimed)
     await register.enter((member, happened))
     given = mandate_of(member, mandate_id)

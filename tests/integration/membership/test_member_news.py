@@ -6,6 +6,7 @@ from deploy.embedded.caller import if_match, path_of
 from shared.contracts.membership import MemberRecordChanged
 from tests.integration.membership.office import Office, Unit
 from tests.integration.membership.test_claim_codes import second_registrar
+from tests.integration.membership.test_invitations import accept, invite
 
 AGENT = "agent"
 
@@ -70,6 +71,16 @@ async def test_the_unit_hears_that_an_agent_appoints_others(office: Office) -> N
         ["representative_appointed"],
         ["representative_removed"],
     ]
+
+
+async def test_the_unit_hears_that_somebody_accepted_the_invitation_of_an_agent(
+    office: Office,
+) -> None:
+    unit = await with_agent(office)
+    await accept(office, await invite(office, unit), "invited by the chair")
+    assert await told(office) == []
+    await accept(office, await invite(office, unit, office.acting_for(unit, AGENT)))
+    assert [change["changes"] for change in await told(office)] == [["representative_appointed"]]
 
 
 async def test_who_has_left_the_firm_loses_the_mandate_once_two_registrars_agree(
