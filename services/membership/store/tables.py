@@ -233,6 +233,7 @@ mandates = Table(
     Column("removed_at", Instant),
     Column("revocation", ValueJson(Revocation)),
     Column("took_over_at", Instant),
+    Column("announced_at", Instant),  # when people last heard that it runs out
     searched("searched_person", "name", "substr(subject, strpos(subject, ' ') + 1)"),
 )
 Index("ix_mandates_member_subject", mandates.c.member_id, mandates.c.subject)

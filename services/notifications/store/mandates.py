@@ -21,6 +21,7 @@ _MANDATE = (
         roster_mandates,
         *roster_particulars.c["legal_name_zh", "legal_name_en"],
         (~_IS_AHEAD).label("is_over"),
+        _mandate.representative_id.in_(select(machine_mandates)).label("is_machine"),
     )
     .join(roster_periods, roster_periods.c.period_id == _mandate.period_id)
     .join(roster_particulars, roster_particulars.c.member_id == _mandate.member_id)
@@ -52,5 +53,5 @@ async def note_missed_machines(work: Work) -> int:
 
 
 async def find_mandate(reading: Reading, representative_id: str) -> Any:
-    """A mandate with the names of its member, and whether it ``is_over``. None if it has not arrived yet."""
+    """A mandate with the names of its member, ``is_over`` and ``is_machine``. None if it has not arrived yet."""
     return await reading.row(_MANDATE, id=representative_id)

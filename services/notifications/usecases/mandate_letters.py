@@ -41,7 +41,7 @@ async def write_to_representatives(
 async def write_of_end(work: Work, representative_id: str, issuer: Issuer, sender: str) -> None:
     """Tell a person that a mandate has ended."""
     mandate = await find_mandate(work, representative_id)
-    if mandate is not None and (address := issuer.address_of(mandate.subject)):
+    if mandate and not mandate.is_machine and (address := issuer.address_of(mandate.subject)):
         texts = email_parts(MANDATE_ENDED, work.zone, _fields(mandate, sender))
         id, link = letters.ENDED + representative_id, f"/v1/members/{mandate.member_id}"
         await write_letter(work, id, address, texts, link, wait=NEW_MANDATE)

@@ -21,8 +21,9 @@ from shared.contracts.membership import (
     MandateKind,
     MemberRecordChanged,
 )
+from shared.contracts.membership_mandates import MandateExpiring, MandateExpiryReported
 from shared.db.migrations import downgrade, upgrade
-from shared.kernel.actor import Scope
+from shared.kernel.actor import Role, Scope
 from shared.kernel.ids import new_id
 from shared.kernel.terms import morning_of
 from shared.service import Service
@@ -237,6 +238,36 @@ async def test_a_person_unsubscribes_for_nobody_else_and_the_unit_can_undo_it(un
     assert await counts() == {"boss": 3, "both": 3, "voter": 2}
     await boss.ask("PUT", "/v1/inbox/muted", {"inbox": [], "email": ["proposal"]}, expect=200)
     assert await counts() == {"boss": 3, "both": 3, "voter": 2}
+
+
+async def test_holder_unit_and_registrars_hear_that_a_mandate_runs_out(unit: Unit) -> None:
+    office, until = unit.office, unit.register.now + timedelta(days=14)
+    id = unit.register.appoint(unit.id, named("agent@unit.example"), Scope.VOTE, until=until)
+    await unit.hears()
+    await office.run_timer("send_letters")
+
+    async def announce(*, is_over: bool) -> None:
+        about = {"representative_id": id, "valid_until": until, "is_over": is_over}
+        await unit.hears(
+            *(announced(t, unit.id, **about) for t in (MandateExpiring, MandateExpiryReported))
+        )
+
+    kind = MandateExpiring.type
+    await announce(is_over=False)
+    assert list((await unit.inbox("agent")).values()) == [kind]
+    assert await unit.inbox("voter") == {}
+    assert await unit.mail() == {"agent": [kind], "boss": [kind]}
+    await office.go_to_office_hours(15)
+    await announce(is_over=True)
+    await unit.waits()
+    await office.go_to_office_hours(25)
+    assert await unit.mail() == {"agent": [kind], "boss": [kind, kind]}
+    given, _, ended = unit.box.to("agent@unit.example")
+    assert "The mandate runs out on" in next(given.iter_parts()).get_content()
+    assert str(ended["Subject"]).startswith("您不再代表")
+    notices = (await office.app.as_("registrar", Role.REGISTRAR).get("/v1/inbox"))["items"]
+    titles = [notice["title"]["en"].partition(":")[0] for notice in notices]
+    assert titles == ["A mandate has run out", "A mandate runs out"]
 
 
 async def test_the_registrars_hear_once_of_an_address_that_has_ceased(unit: Unit) -> None:

@@ -1,0 +1,15 @@
+"""Add when people last heard that a mandate runs out."""
+
+import sqlalchemy as sa
+from alembic import op
+
+revision = "0022"
+down_revision = "0021"
+
+
+def upgrade() -> None:
+    op.add_column("mandates", sa.Column("announced_at", sa.DateTime(timezone=True)))
+
+
+def downgrade() -> None:
+    op.drop_column("mandates", "announced_at")
