@@ -9,6 +9,7 @@ from deploy.embedded.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.association import association
 from tests.support.eventually import eventually
+from tests.support.reader import Reader
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -145,6 +146,28 @@ async def test_a_decision_is_announced_as_a_decision(suite: Suite) -> None:
         assert "已作出决定；可于" in last["title"]["zh"]
         body = (await story.unit(C).get(f"/v1/inbox/{last['id']}"))["body"]
         assert body["en"].startswith("Decided: internal circular.")
+
+
+async def test_who_handles_cases_finds_the_allegation_on_the_page_and_a_colleague_does_not(
+    suite: Suite,
+) -> None:
+    async with association(suite) as story:
+        unit, people = story.units[C], {}
+        for scope in ("circulars", "cases"):
+            mandate = {"kind": "entrusted", "name": scope, "subject": {"sub": f"{scope}-{unit}"}}
+            body = {**mandate, "scopes": [scope]}
+            await story.unit(C).post(f"/v1/members/{unit}/representatives", body, expect=201)
+            people[scope] = Reader(suite, f"{scope}-{unit}", member=unit)
+        await story.investigated(await story.case(C), finding(1))
+
+        async def notices() -> Any:
+            answer = await people["cases"].api.ask("GET", "/v1/inbox")
+            return answer.is_success and answer.json()["items"]
+
+        notice = (await eventually(notices))[-1]
+        for page in ("/", "/inbox", f"/inbox/{notice['id']}"):
+            assert "Answer an allegation" in await people["cases"].text(page)
+        assert "Answer an allegation" not in await people["circulars"].text("/inbox")
 
 
 async def test_a_case_continues_after_the_report_is_withdrawn(suite: Suite) -> None:
