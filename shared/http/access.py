@@ -168,8 +168,7 @@ class Access:
         if self.scope is not None:
             own = " of this member" if self.own else ""
             who.append(f"a representative{own} with scope {self.scope.value}")
-        if self.partly:
-            who.append(f"for what concerns it, one with scope {' or '.join(self.partly)}")
+        who += (f"for what concerns it, one with scope {scope.value}" for scope in self.partly)
         return ", or ".join(who)
 
 
