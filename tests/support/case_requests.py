@@ -141,6 +141,7 @@ async def file_dispute(world: World) -> Request:
 
 
 async def file_report(world: World) -> Request:
+    await mediated(world)  # so the mediator is recused from this unit, whatever has run before
     return Request("POST", "/v1/reports", Who.FULL, {"respondent": world.other, **REPORTED})
 
 
