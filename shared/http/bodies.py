@@ -6,8 +6,10 @@ import hashlib
 from collections.abc import AsyncIterator
 from tempfile import TemporaryFile
 from typing import Any
+from urllib.parse import quote
 
 from fastapi import Request
+from fastapi.exceptions import RequestValidationError
 from starlette.types import Receive, Scope
 
 from shared.db.files import Upload
@@ -15,6 +17,7 @@ from shared.http.declarations import RawBody
 from shared.http.problems import BodyTooLarge, BodyTooSlow, MediaTypeUnsupported
 from shared.http.strict import parse_json
 
+IGNORED = "Gongyue-Ignored"
 BODY_BYTES = 64 * 1024
 LARGE_BODY_BYTES = 1024 * 1024
 JSON = "application/json"
@@ -91,3 +94,15 @@ def check_media_type(request: Request, raw_body: RawBody | None) -> None:
     charset = parameters.strip().lower().replace('"', "")
     if named != JSON or charset not in ("", "charset=utf-8"):
         raise MediaTypeUnsupported(media_types=accepted)
+
+
+def ignored_fields(given: object) -> str:
+    """The fields that were sent to a route without a body, for the header ``IGNORED``. Released programs may send some.
+
+    Raises RequestValidationError for a day or an instant, because the act would be done for another one.
+    """
+    names = list(given) if isinstance(given, dict) else []
+    if times := [name for name in names if name == "as_of" or name.endswith(("_on", "_at"))]:
+        errors = [{"type": "extra_forbidden", "loc": ("body", name)} for name in times]
+        raise RequestValidationError(errors, body=given)
+    return ", ".join(quote(name, safe="")[:64] for name in names[:20])

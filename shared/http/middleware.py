@@ -32,7 +32,10 @@ _SECURITY_HEADERS = (
     (b"x-frame-options", b"DENY"),
     # Pages of all origins can read what needs no token. A browser sends a token only after `_preflight` has allowed it.
     (b"access-control-allow-origin", b"*"),
-    (b"access-control-expose-headers", b"ETag, Location, Idempotency-Replayed, Retry-After"),
+    (
+        b"access-control-expose-headers",
+        b"ETag, Location, Idempotency-Replayed, Retry-After, Gongyue-Ignored",
+    ),
 )
 _ALLOWED_METHODS = ("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE")
 _ALLOWED_HEADERS = ("Authorization", "Content-Type", "Idempotency-Key", "If-Match", MEMBER_HEADER)
