@@ -71,6 +71,10 @@ async def list_members(
             description="Only for registrars: members with a representative who can act in everything, or without one."
         ),
     ] = None,
+    awaits_registrar: Annotated[
+        bool,
+        Query(description="Only for registrars: members with an entry that needs a second one."),
+    ] = False,
     status: Annotated[MembershipStatus, Query()] = MembershipStatus.MEMBER,
     sort: Annotated[MemberOrder, Query()] = MemberOrder.OLDEST_ENTRY,
 ) -> MembersOut:
@@ -78,13 +82,14 @@ async def list_members(
     if as_of is not None:
         check_day(as_of, today=await desk.reading.read_today())
     is_registrar = desk.actor.has(Role.REGISTRAR)
-    if represented is not None and not is_registrar:
+    if (awaits_registrar or represented is not None) and not is_registrar:
         raise RoleMissing
     shape: dict[str, Any] = {
         "q": q is not None,
         "sector": sector is not None,
         "status": status,
         "represented": represented,
+        "awaits_registrar": awaits_registrar,
         "with_people": is_registrar,
     }
     wanted: dict[str, Any] = {"day": as_of, "sector": sector, "words": (q or "").split()}

@@ -217,6 +217,17 @@ def _of_status(status: MembershipStatus | None) -> Iterator[ColumnElement[bool]]
         yield periods.c.ended_on <= DAY
 
 
+_AWAITS_REGISTRAR = or_(
+    members.c.correction.is_not(None),
+    exists().where(
+        mandates.c.period_id == periods.c.id,
+        mandates.c.revocation.is_not(None),
+        mandates.c.removed_at.is_(None) | (mandates.c.removed_at > NOW),
+        mandates.c.valid_until.is_(None) | (mandates.c.valid_until > NOW),
+    ),
+)
+
+
 @cache
 def register_of(
     *,
@@ -226,12 +237,14 @@ def register_of(
     order: MemberOrder = MemberOrder.OLDEST_ENTRY,
     represented: bool | None = None,
     with_people: bool = False,
+    awaits_registrar: bool = False,
 ) -> Select[Any]:
     """The register at the end of ``day`` (None: today): each unit once, with its particulars of that day.
 
     ``q``: find units with all ``words`` in their present or former names, or in their identifier.
     ``with_people``: also in their contacts, and in the names and accounts of their representatives. ``sector``: find units of
     this sector. Their values are parameters. ``represented``: find those for which somebody can act now, or nobody.
+    ``awaits_registrar``: find those whose correction, or the end of a mandate, needs a second registrar.
     """
     column = _ORDER_COLUMN[order.removeprefix("-")]
     columns = [members.c.id] if column is None else [column, members.c.id]
@@ -251,6 +264,8 @@ def register_of(
         statement = statement.where(any_(particulars.c.sectors) == bindparam("sector", type_=Text))
     if represented is not None:
         statement = statement.where(HAS_REPRESENTATIVE if represented else ~HAS_REPRESENTATIVE)
+    if awaits_registrar:
+        statement = statement.where(_AWAITS_REGISTRAR)
     if not q:
         return statement
     return statement.where(_HAS_ALL_WORDS_OR_PEOPLE if with_people else _HAS_ALL_WORDS)
@@ -264,12 +279,19 @@ def count_of(
     status: MembershipStatus,
     represented: bool | None,
     with_people: bool,
+    awaits_registrar: bool = False,
 ) -> Select[Any]:
     """The number of units in ``register_of`` with the same arguments."""
-    if not (q or sector or represented is not None):  # names and sectors take most of the time
+    # Names and sectors take most of the time.
+    if not (q or sector or awaits_registrar or represented is not None):
         return select(func.count()).select_from(periods).where(*_of_status(status))
     units = register_of(
-        q=q, sector=sector, status=status, represented=represented, with_people=with_people
+        awaits_registrar=awaits_registrar,
+        q=q,
+        sector=sector,
+        status=status,
+        represented=represented,
+        with_people=with_people,
     ).order_by(None)
     return units.with_only_columns(func.count(), maintain_column_froms=True)
 

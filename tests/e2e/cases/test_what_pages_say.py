@@ -118,6 +118,15 @@ async def test_a_registrar_reads_that_her_own_entries_wait_for_another_one(suite
             assert "Who can: another registrar." not in await other.text(place)
         await other.api.post(f"/v1/claim-codes/{code['batch_id']}/release")
         assert code["batch_id"] not in await other.html("/")
+        waits = f"Waits for a second registrar: {unit['legal_name_en']}"
+        for resource, action, body in (
+            (unit, "correction-confirmation", None),
+            (mandate, "revocation", evidence),
+        ):
+            assert waits in await she.text("/")
+            await other.api.act(resource, action, body)
+        assert waits not in await other.text("/")
+        await story.public().get("/v1/members?awaits_registrar=true", expect=403)
 
 
 async def test_case_officers_read_what_they_must_leave_to_a_colleague(suite: Suite) -> None:
