@@ -104,7 +104,7 @@ async def test_retry_after_from_the_former_url_does_not_delay_the_new_one(office
         await owners.until(unit, made, status="active")
         await office.issue()
         await owners.idle()
-        assert owners.told("new") == [CIRCULAR]
+        assert owners.told("new") == [CIRCULAR] * 2, "also the one that waited"
         assert owners.told("old") == [CIRCULAR]
 
 
