@@ -26,9 +26,14 @@ async def tell_officers(work: Work) -> int:
 
 
 async def next_morning_at(work: Work) -> datetime | None:
-    """The next morning with a notice if nobody acts, or None."""
-    mornings = (morning_of(day, work.zone) for _, day in await _mornings(work))
-    return min((at for at in mornings if at > work.now), default=None)
+    """When the next notice is due if nobody acts, or None. That of a past day is not sent late, so it is never overdue."""
+    now = await work.read_clock()
+    due = [
+        max(morning_of(day, work.zone), now)
+        for role, day in await _mornings(work)
+        if day > work.today or (day == work.today and not await is_told(work, f"{role}_{day}"))
+    ]
+    return min(due, default=None)
 
 
 async def _mornings(work: Work) -> dict[tuple[str, date], date]:

@@ -5,7 +5,9 @@ from typing import Any
 
 from deploy.clock import TestClock, Timed
 from deploy.embedded.association import CONDUCT, NO_CONFLICT, TEXT
+from services.cases.usecases.mornings import next_morning_at
 from shared.kernel.actor import Role
+from shared.timers import seconds_until_due
 from tests.support.a_case import LATEST, SAID, Case
 from tests.support.case_office import CaseOffice
 
@@ -59,6 +61,13 @@ async def test_the_morning_notice_counts_what_somebody_works_on(office: CaseOffi
     assert await told(office, 14) == [1, 8, 9, 12]  # 9: after the reminder to the respondent
     assert {39, 43, 46} <= set(await told(office, 47, "mediator"))
     assert await office.announced(MISSING) == []
+
+
+async def test_the_timer_rests_after_a_morning(office: CaseOffice) -> None:
+    """Otherwise it would ask every minute, and ``gongyue check`` would call it late."""
+    await Case.opened(office)
+    assert await told(office, 2) == [1]
+    assert await seconds_until_due(next_morning_at, office.app.database) > 0
 
 
 async def test_a_tip_has_a_last_day_and_stays_until_somebody_decides(office: CaseOffice) -> None:
