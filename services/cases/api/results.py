@@ -7,6 +7,7 @@ from fastapi import Path, Query
 from services.cases.api.desk import CurrentDesk
 from services.cases.api.schemas.bodies import Provision
 from services.cases.api.schemas.results import (
+    AppliedOut,
     OfficerOut,
     PackOut,
     ResultOut,
@@ -14,8 +15,10 @@ from services.cases.api.schemas.results import (
     StepOut,
 )
 from services.cases.api.schemas.views import deadline_out
-from services.cases.domain.result import beginning_of
+from services.cases.domain.acts import Findings, Service
+from services.cases.domain.result import beginning_of, versions_applied
 from services.cases.store.results import EDITIONS, latest_results
+from services.cases.store.said import filled
 from services.cases.usecases import results
 from shared.http.access import PUBLIC_ACCESS, Access
 from shared.http.paging import CurrentPager, Page
@@ -115,8 +118,14 @@ async def read_case_statistics(desk: CurrentDesk) -> StatisticsOut:
 
 
 def _result(row: Any, public_url: str) -> ResultOut:
+    applied = versions_applied(
+        filled(Service, row.served).allegations if row.served else (),
+        filled(Findings, row.found).findings if row.found else (),
+        is_established=row.member_id is not None,
+    )
     return ResultOut.from_row(
         row,
+        applied=[AppliedOut(provision=id, convention_version=number) for id, number in applied],
         object="case_result",
         url=f"{public_url}/v1/case-results/{row.number}",
         summary_zh=row.summary_zh or beginning_of(row.text_zh),

@@ -8,10 +8,12 @@ from typing import Any
 
 from services.cases.domain.acts import (
     Addendum,
+    Allegation,
     Decision,
     Discontinuance,
     Due,
     Effect,
+    Finding,
     Findings,
     Measure,
     Publication,
@@ -47,6 +49,18 @@ class Outcome:
     member_id: str | None
     provisions: Sequence[str]
     missed_deadlines: int
+
+
+def versions_applied(
+    alleged: Sequence[Allegation], findings: Sequence[Finding], *, is_established: bool
+) -> list[tuple[str, int]]:
+    """The provisions of a result, each with the versions of the convention under which the conduct fell.
+
+    If a breach was established, only the allegations that were found true count.
+    """
+    found = {finding.allegation for finding in findings if finding.is_established}
+    counted = (one for one in alleged if one.number in found or not is_established)
+    return sorted({(one.provision, one.convention_version) for one in counted})
 
 
 def outcome_of(matter: Matter) -> Outcome:

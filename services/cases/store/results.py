@@ -40,7 +40,21 @@ _MEASURE = case(
 )
 """SQL: the measure. There is none if the unit had left before its cancellation took effect, which can be known later."""
 
+
+def _latest(action: Action) -> ColumnElement[Any]:
+    """SQL: the details of the latest entry with ``action`` in the case of a result."""
+    return (
+        select(docket_entries.c.details)
+        .where(docket_entries.c.matter_id == results.c.case_id, docket_entries.c.action == action)
+        .order_by(docket_entries.c.number.desc())
+        .limit(1)
+        .scalar_subquery()
+    )
+
+
 _RESULTS = select(
+    _latest(Action.SERVICE).label("served"),
+    _latest(Action.FINDINGS).label("found"),
     *(column for column in results.c if column.name not in ("measure", "searched_texts")),
     _MEASURE.label("measure"),
     and_(results.c.member_id.is_not(None), _MEASURE.is_(None), _IS_MOOT).label(

@@ -16,7 +16,7 @@ from deploy.portal.app import Portal
 from deploy.portal.sign_in import MEMBER, TOKEN, SignIn
 from shared.contracts.amendments import ConventionDescribed
 from tests.support import proposal_requests as ballots
-from tests.support.case_stages import REPORTED, SAID, decided, do, officer
+from tests.support.case_stages import REPORTED, RESULT, SAID, an_inspection, decided, do, officer
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.suite import code_of
 from tests.support.world import Who, World, peopled_world
@@ -42,16 +42,18 @@ async def read(world: World) -> AsyncIterator[Read]:
     sign_in = SignIn(
         api, api, provider="", client_id="x", audience="x", url="http://x", roles_claim="roles"
     )
-    portal = Portal(api, lambda: [world.apps["cases"].openapi()], ZONE, "http://x", sign_in)
-    pages = Starlette(routes=portal.routes())
-    async with api, httpx.AsyncClient(transport=httpx.ASGITransport(pages)) as visitor:
+    documents = [world.apps[name].openapi() for name in ("cases", "amendments")]
 
-        async def words(path: str, who: Who = Who.FULL) -> str:
-            cookie = f"{TOKEN}={world.bearer(who)}; {MEMBER}={world.own}"
-            url = f"http://x/en{path.removeprefix('/v1')}"
-            page = await visitor.get(url, headers={"Cookie": cookie})
-            return striptags(page.raise_for_status().text)
+    async def words(path: str, who: Who = Who.FULL, *, as_html: bool = False) -> str:
+        portal = Portal(api, lambda: documents, ZONE, "http://x", sign_in)  # keeps no older text
+        pages = httpx.ASGITransport(Starlette(routes=portal.routes()))
+        cookie = f"{TOKEN}={world.bearer(who)}; {MEMBER}={world.own}"
+        async with httpx.AsyncClient(transport=pages, base_url="http://x/en") as visitor:
+            page = await visitor.get(path.removeprefix("/v1"), headers={"Cookie": cookie})
+        html = page.raise_for_status().text
+        return html if as_html else striptags(html)
 
+    async with api:
         yield words
 
 
@@ -258,3 +260,27 @@ async def test_application_and_certificate_name_the_wording_that_was_signed(
     own = await certificate(world.own)
     shown = await read(f"/members/{world.own}/certificates/{own['id']}")
     assert "It signed version 1 of the convention." in shown
+
+
+async def test_records_cite_the_wording_that_counted(world: World, read: Read) -> None:
+    case = await do(officer(world, 1), await decided(world), "publication", RESULT)
+    inspection, asked_on = await an_inspection(world), await today(world)
+    result = (await world.as_(Who.FULL).get("/v1/case-results"))["items"][0]
+    (applied,) = result["applied"]
+    old, new = applied["convention_version"], "A new duty."
+    version, _ = await amend(world, change("replace", "art_13", zh="新的义务。", en=new))
+    await world.pass_time(DAY)
+    assert new in await read("/convention")
+
+    for path, query in (
+        (path_of(case), f"version={old}"),
+        (path_of(result), f"version={old}"),
+        ("/case-results", f"version={old}"),
+        (path_of(inspection), f"on={asked_on}"),
+    ):
+        page = await read(path, as_html=True)
+        assert f'<a href="/en/convention?{query}#art_13">Article 13 (' in page
+        assert new not in page.rpartition("</search>")[2]
+        assert new not in await read(f"/convention?{query}")
+    form = await read("/violation-cases?do=new", Who.CASE_OFFICER)
+    assert f"Article 13 (since version {version}) {new}" in form

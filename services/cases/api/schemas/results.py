@@ -11,6 +11,13 @@ from shared.contracts.cases import Measure
 from shared.http.views import View, shown
 
 
+class AppliedOut(View):
+    """A provision in the wording of one version. ``GET /v1/convention?version=`` returns this wording."""
+
+    provision: str
+    convention_version: int
+
+
 class ResultOut(View):
     """The result of a case. ``member_id`` is null if no breach was established."""
 
@@ -23,6 +30,7 @@ class ResultOut(View):
             "measure": "circular",
             "member_id": UNIT,
             "provisions": ["art_13"],
+            "applied": [{"provision": "art_13", "convention_version": 1}],
             "text_zh": "经查，违反第十三条。",
             "text_en": "Article 13 was infringed.",
             "summary_zh": "经查，违反第十三条。",
@@ -46,6 +54,10 @@ class ResultOut(View):
     ]
     member_id: str | None
     provisions: list[str]
+    applied: Annotated[
+        list[AppliedOut],
+        Field(description="The `provisions` with the versions that counted for the conduct."),
+    ]
     text_zh: str
     text_en: Annotated[
         str | None, Field(description="Translation. The Chinese text is authoritative.")
