@@ -105,9 +105,11 @@ async def test_a_change_in_chinese_keeps_the_english_text_and_marks_it_as_older(
 ) -> None:
     english, secretary = "The wording of Art. 8.", world.as_(Who.SECRETARY)
     ballot = await ballots.proposed(world, changes=[change("replace", "art_8", zh="其一。")])
-    shown = await read(path_of(ballot))
-    assert f"Article 8 {english} ({OLDER}" in shown
-    assert "deleted" not in shown
+    for path in (path_of(ballot), f"{path_of(ballot)}?do=vote"):
+        shown = await read(path)
+        assert f"{english} (This English text does not show the change that is proposed" in shown
+        assert "deleted" not in shown
+        assert OLDER not in shown
     for wording in ("其二。", "其三。"):
         version, _ = await amend(world, change("replace", "art_8", zh=wording), days=0)
 
