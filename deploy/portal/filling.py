@@ -95,11 +95,15 @@ def typed_in(form: FormData) -> dict[str, Any]:
 
 
 def mistakes_in(problem: Mapping[str, Any]) -> dict[str, str]:
-    """What is wrong with a submitted form, by field. The place of one value in a list is that of the list."""
+    """What is wrong with a submitted form, by field. The place of one value in a list is that of the list.
+
+    The empty place is the whole body, which can be a file.
+    """
+    places = ((e.get("pointer", e.get("parameter")), e) for e in problem.get("errors") or ())
     return {
-        re.sub(r"/\d+$", "", error["pointer"]).strip("/").replace("/", "."): error["message"]
-        for error in problem.get("errors") or ()
-        if error.get("pointer") and error.get("message")
+        re.sub(r"/\d+$", "", place).strip("/").replace("/", "."): error["message"]
+        for place, error in places
+        if place is not None and error.get("message")
     }
 
 

@@ -81,6 +81,8 @@ class Forms:
             body = await self._value(operation.body, form)
             if body is not MISSING:
                 request["json"] = body
+            elif operation.needs_body:
+                request["json"] = {}  # so that the API names the fields that are missing
         return {"method": method, "path": path, "headers": headers, **request}
 
     async def send(self, form: FormData) -> Answer:

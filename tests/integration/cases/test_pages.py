@@ -113,3 +113,16 @@ async def test_a_mediator_reads_the_claim_and_tells_disputes_apart(
             page = await pages.open(who, path)
             assert (claim in page, short_id(id) in page) == (is_taken, True)
         assert claim in await pages.open(B, "/v1/disputes")
+
+
+async def test_an_empty_form_marks_the_field_that_is_missing(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    case = await Case.opened(office)
+    await case.take(1, "investigator")
+    investigator = ("officer 1", Role.CASE_OFFICER)
+    form = {"act": f"POST violation-cases/{case.id}/service", "text": " "}
+    page = await pages.ask(investigator, "POST", f"{case.path}?do=service", data=form)
+    assert page.status_code == 422
+    assert '<a href="#text">Text: This is required</a>' in page.text
+    assert page.text.count('class="mistake"') == 1

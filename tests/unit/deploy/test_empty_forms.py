@@ -1,0 +1,48 @@
+"""A form that is sent empty must lead to a message that the page can show."""
+
+import re
+from typing import Any
+
+import httpx
+import pytest
+from starlette.datastructures import FormData
+
+from deploy.portal.api import Api, Visitor
+from deploy.portal.filling import mistakes_in
+from deploy.portal.forms import Forms
+from deploy.portal.schema import Calls
+from tests.support.postgres import ZONE
+
+
+async def test_every_empty_form_has_a_body_if_the_api_needs_one(
+    documents: list[dict[str, Any]],
+) -> None:
+    """Without a body, the API names no field. With an empty one, it refuses a call whose body can be left out."""
+    calls, wrong = Calls(documents), set()
+    described = {
+        one["operationId"]: one.get("requestBody", {})
+        for document in documents
+        for methods in document["paths"].values()
+        for one in methods.values()
+    }
+    async with httpx.AsyncClient() as http:
+        forms = Forms(Api(http, Visitor(), "en"), calls, ZONE)
+        for operation in (one for _, one in calls.operations if one.body):
+            path = re.sub(r"{\w+}", "1", operation.template)
+            request = await forms.prepare(FormData({"act": f"{operation.method} {path}"}))
+            is_needed = described[operation.id].get("required", False)
+            if not request.get("json") and ("json" in request) != is_needed:
+                wrong.add(operation.call)
+    assert wrong == set()
+
+
+@pytest.mark.parametrize(
+    ("place", "field"),
+    [
+        ({"pointer": "/text/zh"}, "text.zh"),
+        ({"parameter": "title"}, "title"),
+        ({"pointer": ""}, ""),
+    ],
+)
+def test_no_mistake_is_dropped(place: dict[str, str], field: str) -> None:
+    assert mistakes_in({"errors": [{**place, "message": "必填"}]}) == {field: "必填"}
