@@ -12,6 +12,7 @@ from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 
 A, B = 0, 1
+LATER = "UPDATE test_clock SET advance = advance + interval '%d days'"
 AUTHORITY, OFFICER = ("authority", Role.AUTHORITY), ("officer 4", Role.CASE_OFFICER)
 
 
@@ -126,3 +127,38 @@ async def test_an_empty_form_marks_the_field_that_is_missing(
     assert page.status_code == 422
     assert '<a href="#text">Text: This is required</a>' in page.text
     assert page.text.count('class="mistake"') == 1
+
+
+async def test_a_remedy_is_offered_until_the_end_of_its_last_day(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    """Also if the timer has not run since then."""
+    case = await Case.opened(office)
+    await case.decide("circular")
+    await case.publish()
+    filed = await office.unit(A).post("/v1/reports", a_report(office), expect=201)
+    report = f"/v1/reports/{filed['id']}"
+    await office.officer().post(f"{report}/refusal", SAID, headers=LATEST)
+    remedies = []
+    for unit, path, action in ((C, case.path, "reconsideration-request"), (A, report, "objection")):
+        terms = (await office.unit(unit).get(path))["deadlines"]
+        (last,) = (term["due_on"] for term in terms if term["status"] == "running")
+        remedies.append((date.fromisoformat(last), unit, path, action))
+    for last, unit, path, action in sorted(remedies):
+        async with office.database.begin() as work:
+            left = last - work.today
+        await office.execute(LATER % left.days)
+        assert f'"?do={action}"' in await pages.open(unit, path)
+        await office.execute(LATER % 1)
+        assert f'"?do={action}"' not in await pages.open(unit, path)
+        late = await office.unit(unit).post(f"{path}/{action}", SAID, expect=409, headers=LATEST)
+        assert late["code"] == "term_over"
+
+
+async def test_reconsideration_is_not_offered_without_a_decision(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    case = await Case.opened(office)
+    await case.serve()
+    await case.as_officer(2, "discontinuance")
+    assert "?do=reconsideration-request" not in await pages.open(C, case.path)
