@@ -123,6 +123,23 @@ def test_every_entry_and_status_of_a_matter_has_chinese_words() -> None:
         assert [name for name in shown if name.isascii() or "投票" in name] == []
 
 
+@pytest.mark.parametrize(
+    ("field", "value", "word"),
+    [
+        ("status", "withdrawn", "已撤回"),
+        *((field, "withdrawn", "退出公约") for field in ("kind", "ending", "ended_by")),
+        ("kind", "cancelled", "取消成员资格"),
+        ("outcome", "confirmed", "维持"),
+        ("disabled_reason", "failing", "持续失败"),
+        ("capacity", "members", "全体成员单位"),
+    ],
+)
+def test_a_name_with_two_meanings_has_the_word_of_its_field(
+    field: str, value: str, word: str
+) -> None:
+    assert Words("zh", ZONE).name(value, field) == word
+
+
 ON_THE_NEXT_PAGE = (
     "POST founding",
     "POST convention/translations",
