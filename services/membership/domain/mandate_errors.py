@@ -25,9 +25,11 @@ class MandateTermNotValid(Invalid):
 
 
 class SubjectHasMandate(Conflict):
-    """A person or machine can hold only one mandate of a member at a time. Remove the existing one first."""
+    """A person or machine can hold only one mandate of a member at a time. To continue a mandate that runs out, appoint
+    its holder again, valid from its end. To change a mandate, remove it first.
+    """
 
-    zh = "同一人或系统同一时间只能持有一成员单位的一项授权。请先解除现有授权。"
+    zh = "同一人或系统同一时间只能持有一成员单位的一项授权。如需延续将到期的授权，请再次任命，并将生效日期填为现有授权的到期时间。如需变更授权，请先解除现有授权。"
     title = Text("该人已持有本单位授权", "The subject already holds a mandate of this member")
 
 
