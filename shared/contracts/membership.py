@@ -257,12 +257,13 @@ class MemberChangeDeclared(
     """A member itself withdrew, took that back, or entered a new name or legal representative. The registrars get a notice.
 
     The names are those before the change. ``namesake``: the identifier of another unit that has the new name.
+    ``handover``: the person whom the register names already has got the mandate of the legal representative.
     """
 
     member_id: MemberId
     legal_name_zh: str
     legal_name_en: str
-    act: Literal["particulars", "withdrawal", "withdrawal_retraction"]
+    act: Literal["particulars", "withdrawal", "withdrawal_retraction", "handover"]
     effective_on: date
     changes: list[DeclaredValue]
     namesake: str | None

@@ -42,6 +42,18 @@ def is_legal_representative(member: Member, subject: Subject, instant: datetime)
     )
 
 
+def has_colleague(member: Member, subject: Subject, instant: datetime) -> bool:
+    """True if somebody besides ``subject`` can act for ``member`` in all matters at ``instant``."""
+    return any(m.subject != subject and m.allows(Scope.ALL) for m in member.mandates_at(instant))
+
+
+def predecessor_of(member: Member, mandate: Mandate) -> Mandate | None:
+    """The mandate of another legal representative that ``mandate`` replaces, if there is one."""
+    before = member.mandates_at(mandate.valid_from - mandate.valid_from.resolution)
+    same = (m for m in before if m.kind is mandate.kind is MandateKind.LEGAL_REPRESENTATIVE)
+    return next((m for m in same if m.subject != mandate.subject), None)
+
+
 def open_to(
     member: Member, subject: Subject | None, now: datetime, *, registrar: Subject | None
 ) -> list[str]:

@@ -22,7 +22,8 @@ from services.membership.store import members
 from services.membership.store.imports import RowReport
 from services.membership.usecases.member_news import news_for_unit
 from services.membership.usecases.register import Entry, LockedRegister, next_moment
-from shared.contracts.membership import MemberRecordChanged, RecordChange
+from shared.contracts.base import Event
+from shared.contracts.membership import RecordChange
 from shared.db.work import Work
 from shared.kernel.actor import Actor, Role
 from shared.kernel.errors import Refusal
@@ -45,7 +46,7 @@ async def change_listed(
     by = Actor(job.requested_by, frozenset({Role.REGISTRAR}))
     reports: list[RowReport] = []
     made: list[Entry] = []
-    news: list[MemberRecordChanged] = []
+    news: list[Event] = []
     at = next_moment(work, register)
     for unit in units:
         member = known.get(unit.unit)

@@ -20,7 +20,11 @@ from services.membership.domain.particulars import (
 )
 from services.membership.domain.period import AccessionBasis
 from services.membership.store import members
-from services.membership.usecases.member_news import tell_registrars_of_particulars, tell_unit
+from services.membership.usecases.member_news import (
+    tell_of_handover,
+    tell_registrars_of_particulars,
+    tell_unit,
+)
 from services.membership.usecases.namesakes import namesakes_of
 from services.membership.usecases.register import LockedRegister, lock_register
 from shared.contracts.membership import RecordChange
@@ -80,7 +84,7 @@ async def change_particulars(
 async def follow_handover(
     work: Work, register: LockedRegister, member: Member, mandate: Mandate
 ) -> None:
-    """Let the particulars name the person who got ``mandate``, if it is that of the legal representative."""
+    """Let the particulars name the person who got ``mandate``, and give notice of it, if it is that of the legal representative."""
     version, on = register.moment.register_version, civil_day(mandate.valid_from, work.zone)
     particulars = handed_over(
         member.particulars,
@@ -94,6 +98,7 @@ async def follow_handover(
         await tell_registrars_of_particulars(work, member, before, on)
         (row,) = (row for row in particulars if row.entered_version == version)
         await register.enter((member, [ParticularsChanged(row)]))
+    await tell_of_handover(work, member, mandate, on, is_name_new=particulars is not None)
 
 
 async def apply_pending_particulars(work: Work) -> int:

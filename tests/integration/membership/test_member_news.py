@@ -1,10 +1,11 @@
-"""A unit hears of each change of its record that its legal representative did not make."""
+"""A unit hears of each change of its record."""
 
 from typing import Any
 
 from deploy.embedded.caller import if_match, path_of
-from shared.contracts.membership import MemberRecordChanged
-from tests.integration.membership.office import Office, Unit
+from shared.contracts.membership import MemberChangeDeclared, MemberRecordChanged
+from shared.contracts.membership_mandates import LegalRepresentativeActed, OfficeHandedOver
+from tests.integration.membership.office import DAY, Office, Unit
 from tests.integration.membership.test_claim_codes import second_registrar
 from tests.integration.membership.test_invitations import accept, invite
 
@@ -24,13 +25,31 @@ async def with_agent(office: Office) -> Unit:
     return unit
 
 
-async def test_the_legal_representative_hears_nothing_of_its_own_changes(office: Office) -> None:
+async def test_a_colleague_hears_what_the_legal_representative_changed(office: Office) -> None:
     unit = await with_agent(office)
     headers = if_match(await office.read(unit))
     body = {"legal_name_zh": "新名公司"}
     await office.chair(unit).ask("PATCH", unit.path, body, headers=headers, expect=200)
     await office.withdraw(unit)
     assert await told(office) == []
+    news = await office.announced(LegalRepresentativeActed)
+    assert [one.data["changes"] for one in news] == [["names"], ["withdrawal"]]
+
+
+async def test_the_successor_and_the_registrars_hear_of_a_handover(office: Office) -> None:
+    unit, today = await office.member(), await office.today()
+    body = {"legal_name_zh": "新名公司", "legal_representative": "王强"}
+    headers = if_match(await office.read(unit))
+    await office.chair(unit).ask("PATCH", unit.path, body, headers=headers, expect=200)
+    invited = await invite(office, unit, kind="legal_representative", name="王强", scopes=["all"])
+    await office.withdraw(unit, today + 30 * DAY)
+    await accept(office, invited, "wang")
+    assert await office.announced(LegalRepresentativeActed) == [], "nobody else would read it"
+    (news,) = await office.announced(OfficeHandedOver)
+    said = [news.data[name] for name in ("legal_name_zh", "predecessor", "successor", "leaves_on")]
+    assert said == ["新名公司", "张磊", "王强", f"{today + 30 * DAY}"]
+    *_, last = await office.announced(MemberChangeDeclared)
+    assert (last.data["act"], last.data["changes"][0]["new"]) == ("handover", "王强")
 
 
 async def test_the_unit_hears_what_a_registrar_changed(office: Office) -> None:

@@ -21,7 +21,12 @@ from shared.contracts.membership import (
     MandateKind,
     MemberRecordChanged,
 )
-from shared.contracts.membership_mandates import MandateExpiring, MandateExpiryReported
+from shared.contracts.membership_mandates import (
+    LegalRepresentativeActed,
+    MandateExpiring,
+    MandateExpiryReported,
+    OfficeHandedOver,
+)
 from shared.db.migrations import downgrade, upgrade
 from shared.kernel.actor import Role, Scope
 from shared.kernel.ids import new_id
@@ -240,6 +245,16 @@ async def test_a_person_unsubscribes_for_nobody_else_and_the_unit_can_undo_it(un
     assert await counts() == {"boss": 3, "both": 3, "voter": 2}
 
 
+async def test_all_with_full_powers_read_what_the_legal_representative_did(unit: Unit) -> None:
+    kinds = (LegalRepresentativeActed, OfficeHandedOver)
+    await unit.hears(*(announced(kind, unit.id) for kind in kinds))
+    unit.register.appoint(unit.id, named("heir@unit.example"), Scope.ALL)
+    await unit.hears()
+    for name in ("boss", "heir"):
+        assert set((await unit.inbox(name)).values()) >= {kind.type for kind in kinds}
+    assert await unit.inbox("voter") == {}
+
+
 async def test_holder_unit_and_registrars_hear_that_a_mandate_runs_out(unit: Unit) -> None:
     office, until = unit.office, unit.register.now + timedelta(days=14)
     id = unit.register.appoint(unit.id, named("agent@unit.example"), Scope.VOTE, until=until)
@@ -255,6 +270,8 @@ async def test_holder_unit_and_registrars_hear_that_a_mandate_runs_out(unit: Uni
     kind = MandateExpiring.type
     await announce(is_over=False)
     assert list((await unit.inbox("agent")).values()) == [kind]
+    (notice,) = (await office.app.as_("agent@unit.example").get("/v1/inbox"))["items"]
+    assert notice["title"]["zh"].startswith("李敏的代表授权将于")
     assert await unit.inbox("voter") == {}
     assert await unit.mail() == {"agent": [kind], "boss": [kind]}
     await office.go_to_office_hours(15)
