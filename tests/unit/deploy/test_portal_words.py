@@ -131,7 +131,7 @@ def test_every_entry_and_status_of_a_matter_has_chinese_words() -> None:
         ("kind", "cancelled", "取消成员资格"),
         ("outcome", "confirmed", "维持"),
         ("disabled_reason", "failing", "持续失败"),
-        ("capacity", "members", "全体成员单位"),
+        ("capacity", "members", "成员单位"),
     ],
 )
 def test_a_name_with_two_meanings_has_the_word_of_its_field(
