@@ -60,7 +60,7 @@ async def amend_the_convention(they: Visitor, voters: int) -> None:
     await they.open("/convention")
     await they.follow("Propose a change")
     await they.do("Propose an amendment", A_PROPOSAL)
-    await they.sees("This English text is older than the Chinese one")
+    await they.sees("This English text does not show the change that is proposed")
     path = they.path
     await they.suite.advance(16)
     await they.become("ballot_officer")
