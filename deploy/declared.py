@@ -15,7 +15,7 @@ from services.membership.settings import MembershipSettings
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from shared.service import Service
-from shared.settings import SuiteSettings, ending_if_refused, reasons
+from shared.settings import SuiteSettings, reasons
 
 Settings = TypeVar("Settings", bound=BaseSettings)
 
@@ -23,9 +23,8 @@ DEVELOPMENT = {"environment": "development"}
 
 
 def services() -> Sequence[Service]:
-    """The services, in the order in which they are migrated. Ends the program if a setting is wrong."""
-    with ending_if_refused():
-        return membership(), cases(), amendments(), notifications()
+    """The services, in the order in which they are migrated."""
+    return membership(), cases(), amendments(), notifications()
 
 
 def usable_services() -> tuple[list[Service], list[str]]:

@@ -44,8 +44,10 @@ def migrate(administrator: Administrator = None) -> None:
     """
     from deploy.declared import services
     from deploy.docker import databases
+    from shared.settings import ending_if_refused
 
-    declared = services()
+    with ending_if_refused():
+        declared = services()
     if administrator is not None:
         with _as_administrator("POSTGRES_PASSWORD"):
             asyncio.run(databases.make_databases(administrator, declared))
@@ -85,7 +87,7 @@ def topology(
 
     with ending_if_refused():
         broker = SuiteSettings().broker()
-    names = [service.name for service in services()]
+        names = [service.name for service in services()]
     with _as_administrator("RABBITMQ_PASSWORD"):
         asyncio.run(declare_topology(broker, names))
         if management is not None:

@@ -121,4 +121,4 @@ def test_a_command_names_a_bad_setting_without_a_traceback(
     monkeypatch.chdir(tmp_path)
     ended = CliRunner().invoke(app, command, env={"GONGYUE_ZONE": "Asia/Shangri-La"})
     assert isinstance(ended.exception, SystemExit)
-    assert ended.output.startswith("gongyue does not start: GONGYUE_ZONE")
+    assert re.fullmatch(r"[\w ]+: GONGYUE_ZONE: .*\n", ended.output)
