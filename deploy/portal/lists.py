@@ -5,7 +5,7 @@ from shared.http.spreadsheet import as_xlsx
 
 COLUMNS = (
     *("legal_name_zh", "legal_name_en", "identifier", "sectors", "legal_representative"),
-    *("contact_email", "contact_phone", "group", "acceded_on", "representative_email"),
+    *("contact_email", "contact_phone", "group", "acceded_on"),
 )
 
 

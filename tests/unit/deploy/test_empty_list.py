@@ -13,7 +13,6 @@ from services.membership.domain.columns import REPRESENTATIVE_EMAIL, meaning_of
 
 @pytest.mark.parametrize("language", ["zh", "en"])
 def test_an_import_knows_every_column_and_can_let_people_sign_in(language: str) -> None:
-    content = empty_list(Words(language, ZoneInfo("Asia/Shanghai")))
+    content = empty_list(Words(language, ZoneInfo("Asia/Shanghai")), with_addresses=True)
     (names,) = load_workbook(BytesIO(content)).active.values
-    assert tuple(map(meaning_of, names)) == COLUMNS
-    assert REPRESENTATIVE_EMAIL in COLUMNS
+    assert tuple(map(meaning_of, names)) == (*COLUMNS, REPRESENTATIVE_EMAIL)
