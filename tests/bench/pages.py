@@ -80,7 +80,7 @@ async def _visitor(suite: Suite) -> tuple[httpx.AsyncClient, Replay]:
         http, http, provider="", client_id="", audience="", url="http://x.test", roles_claim="roles"
     )
     documents = [(await suite.http.get(f"/openapi/{name}.json")).json() for name in SERVICES]
-    pages = Starlette(routes=Portal(http, lambda: documents, ZONE, sign_in).routes())
+    pages = Starlette(routes=Portal(http, lambda: documents, ZONE, "http://x", sign_in).routes())
     cookies = {TOKEN: suite.issuer.token(sub=f"dev:{member}"), MEMBER: member}
     transport = httpx.ASGITransport(pages)
     return httpx.AsyncClient(transport=transport, base_url="http://x.test", cookies=cookies), replay

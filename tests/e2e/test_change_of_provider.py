@@ -85,7 +85,7 @@ async def moved(postgres: TestPostgres, provider: str) -> AsyncIterator[str]:
             roles_claim="roles",
             parameters="resource=urn:gongyue",
         )
-        portal = Portal(http, lambda: [app.openapi()], suite.organ_zone, sign_in)
+        portal = Portal(http, lambda: [app.openapi()], suite.organ_zone, own_url, sign_in)
         pages.router.routes.extend(portal.routes())
         yield own_url
 
