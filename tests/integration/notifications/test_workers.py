@@ -9,11 +9,13 @@ from contextlib import AsyncExitStack, contextmanager
 from pathlib import Path
 
 import httpx
+import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
 from deploy.embedded.caller import Caller
 from deploy.issuer import DevelopmentIssuer
 from shared.kernel.actor import Role
+from shared.serve import SILENT_SECONDS
 from shared.service import Service
 from tests.integration.notifications.conftest import a_circular
 from tests.support.eventually import eventually
@@ -108,6 +110,7 @@ def counters_in(exposition: str) -> dict[tuple[str, frozenset[tuple[str, str]]],
     }
 
 
+@pytest.mark.timeout(600)
 async def test_workers_count_together_and_no_counter_goes_down_when_one_is_replaced(
     service: Service,
 ) -> None:
@@ -149,4 +152,5 @@ async def test_workers_count_together_and_no_counter_goes_down_when_one_is_repla
             }
             assert sent == {"200": 20 * round, "401": 20 * round}
             os.kill(process.workers[0], signal.SIGKILL)
-            await eventually(has_two_workers)
+            # uvicorn waits for this long if it has just asked the worker whether it lives
+            await eventually(has_two_workers, within=SILENT_SECONDS + 60)
