@@ -1,5 +1,6 @@
-"""Texts in Chinese and English, a test for invisible characters, and the paragraphs of an article."""
+"""Texts in Chinese and English, a test for invisible characters, shortening, and the paragraphs of an article."""
 
+import re
 from typing import Final, Literal, NamedTuple
 from unicodedata import category
 
@@ -30,6 +31,17 @@ _UNSEEN: Final = frozenset(_FILLERS) | {chr(point) for point in _VARIATION_SELEC
 def is_unseen(character: str) -> bool:
     """Whether ``character`` is invisible, for example a control, bidi or zero-width character."""
     return category(character) in _UNSEEN_KINDS or character in _UNSEEN
+
+
+LAST_WORD: Final = r"\s*[A-Za-z0-9'’-]{0,30}.$"
+"""The end of a cut text that gives way to ``…``: one character, and the beginning of its word. Also valid in PostgreSQL."""
+
+
+def shortened(text: str, most: int) -> str:
+    """``text`` in at most ``most`` characters. A longer one ends with a whole word or a Chinese character, and ``…``."""
+    if len(text) <= most:
+        return text
+    return re.sub(LAST_WORD, "…", text[:most], count=1, flags=re.DOTALL)
 
 
 def around_items(wording: str) -> tuple[list[str], list[str]]:

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 
 from services.amendments.domain.provision import Provision, binding_text
 from services.amendments.domain.redline import common_length, tokens
-from shared.kernel.text import Language
+from shared.kernel.text import Language, shortened
 
 MOST_QUOTED = 10
 """So many provisions are quoted. A notice names the others."""
@@ -38,5 +38,4 @@ def excerpt(old: Provision | None, new: Provision, language: Language) -> Excerp
 
 def _cut(words: list[str], start: int) -> str | None:
     line = "".join(words[start:]).replace("\n", " ")
-    end = CUT if len(line) > MOST_CHARACTERS else ""
-    return f"{CUT if start else ''}{line[:MOST_CHARACTERS]}{end}" or None
+    return f"{CUT if start else ''}{shortened(line, MOST_CHARACTERS + len(CUT))}" or None

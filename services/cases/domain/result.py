@@ -23,6 +23,7 @@ from services.cases.domain.acts import (
 )
 from services.cases.domain.lifecycle import ORGAN_DEADLINES, Action, Capacity
 from services.cases.domain.matter import Entry, Matter
+from shared.kernel.text import shortened
 
 RULINGS = (Action.DECISION, Action.DISCONTINUANCE, Action.RECONSIDERATION)
 NOT_AGREED = Publication(
@@ -120,7 +121,7 @@ def beginning_of(text: str) -> str:
     if len(text) <= MOST_OF_SUMMARY:
         return text
     ends = [match.end() for match in _SENTENCE.finditer(text, 0, MOST_OF_SUMMARY)]
-    return text[: ends[-1]].strip() if ends else f"{text[: MOST_OF_SUMMARY - 1]}…"
+    return text[: ends[-1]].strip() if ends else shortened(text, MOST_OF_SUMMARY)
 
 
 @dataclass(frozen=True, slots=True)

@@ -47,6 +47,12 @@ async def dispute(office: CaseOffice) -> Dispute:
     return Dispute(office, f"/v1/disputes/{opened['id']}")
 
 
+async def test_a_long_title_ends_with_a_whole_word(dispute: Dispute) -> None:
+    body = {"parties": [dispute.office.units[B]], "text": "The " + "infringement " * 9}
+    filed = await dispute.a.post("/v1/disputes", body, expect=201)
+    assert filed["title"] == f"The{' infringement' * 7}…"
+
+
 async def test_a_party_answers_with_a_document_and_refuses_what_it_does_not_want(
     dispute: Dispute,
 ) -> None:

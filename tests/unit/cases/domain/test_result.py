@@ -75,6 +75,7 @@ def test_single_cancellation_does_not_change_public_statistics() -> None:
         ("经查，违反第十三条。", "经查，违反第十三条。"),
         (f"经查，违反第十三条。{'细节' * 150}", "经查，违反第十三条。"),
         (f"Art. 13 was infringed. The unit {'x' * 300}", "Art. 13 was infringed."),
+        ("The " + "infringement " * 30, f"The{' infringement' * 15}…"),
         ("字" * 300, f"{'字' * 199}…"),
     ],
 )
