@@ -113,11 +113,14 @@ async def list_movements(
         int, Query(ge=0, lt=2**31, description="Only changes with a higher register version.")
     ] = 0,
     latest_first: Annotated[bool, Query()] = False,
+    by_day: Annotated[
+        bool, Query(description="Only units that joined or ceased, in the order of `effective_on`.")
+    ] = False,
 ) -> Page[MovementOut]:
     """Public changes by register version, oldest first unless `latest_first` is true."""
     return await pager.page(
         desk.reading,
-        movements.LATEST_MOVEMENTS if latest_first else movements.PUBLIC_MOVEMENTS,
+        movements.public_movements(latest_first=latest_first, by_day=by_day),
         lambda row: MovementOut.from_row(row, object="movement"),
         after_version=after_version,
     )

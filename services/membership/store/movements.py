@@ -1,6 +1,7 @@
 """The public changes of the register: units that joined, ceased (without the reason) or changed their names."""
 
 from datetime import date
+from functools import cache
 from typing import Any
 
 from sqlalchemy import (
@@ -146,8 +147,18 @@ PUBLIC_MOVEMENTS = (
 )
 """The public changes after ``after_version``, with the names after each change."""
 
-LATEST_MOVEMENTS = PUBLIC_MOVEMENTS.order_by(None).order_by(_change.version.desc())
-"""The same, latest first."""
+
+@cache
+def public_movements(*, latest_first: bool, by_day: bool) -> Select[Any]:
+    """``PUBLIC_MOVEMENTS`` in an order.
+
+    ``by_day``: only units that joined or ceased, by the day of it. The versions of an imported list do not follow its days.
+    """
+    found, order = PUBLIC_MOVEMENTS.order_by(None), [_change.version]
+    if by_day:
+        found = found.where(_change.type != MemberParticularsChanged.type)
+        order.insert(0, _change.effective_on)
+    return found.order_by(*(column.desc() if latest_first else column for column in order))
 
 
 async def movements_between(work: Work, from_day: date, to_day: date, since: int) -> list[Movement]:

@@ -17,6 +17,7 @@ from shared.contracts.membership import (
 from shared.kernel.chain import EMPTY_HEAD, next_head, roll_digest
 from shared.kernel.terms import start_of
 from tests.integration.membership.office import DAY, Office, facts, particulars_of
+from tests.integration.membership.test_imports import a_list
 from tests.support.postgres import ZONE
 
 REGISTER_CHANGES: tuple[type[RegisterChange], ...] = (
@@ -195,6 +196,18 @@ async def test_growth_has_the_number_of_members_after_each_change(office: Office
     ]
     latest = (await office.public.get("/v1/register/movements?latest_first=true"))["items"]
     assert [movement["kind"] for movement in latest] == ["ceased", "joined", "joined"]
+
+
+async def test_movements_by_day_follow_the_days_and_not_the_imports(office: Office) -> None:
+    days = ["2014-08-21", "2020-01-02", "2005-06-07"]
+    for day in days:
+        await office.import_file(a_list(office.unit(), acceded_on=day))
+    for latest_first in (False, True):
+        path = f"/v1/register/movements?by_day=true&latest_first={latest_first}&limit=2"
+        first = await office.public.get(path)
+        rest = await office.public.get(f"{path}&cursor={first['next_cursor']}")
+        found = [one["effective_on"] for one in first["items"] + rest["items"]]
+        assert found == sorted(days, reverse=latest_first)
 
 
 async def test_member_list_has_pages(office: Office) -> None:

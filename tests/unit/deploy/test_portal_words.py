@@ -25,6 +25,7 @@ TECHNICAL = {
     "after",
     "after_version",
     "latest_first",
+    "by_day",
     "from",
     "about_id",
 }
