@@ -31,6 +31,7 @@ async def ask(url: str) -> httpx.Response:
     ("typed", "page"),
     [
         ("/zh", "/zh/"),
+        ("/en", "/en/"),
         ("/en/members/", "/en/members"),
         ("/en/members/?q=a&sort=name", "/en/members?q=a&sort=name"),
         ("/zh/members///", "/zh/members"),
