@@ -21,6 +21,10 @@ help: ## show this list
 try: $(INSTALLED) ## serve an example association here until Ctrl-C (data in .gongyue)
 	@$(PYTHON) -m deploy.cli up --demo
 
+.PHONY: try-fresh
+try-fresh: $(INSTALLED) ## the same, but delete the example and begin with a new one
+	@$(PYTHON) -m deploy.cli up --fresh
+
 .PHONY: demo
 demo: $(INSTALLED) ## play the main job on a suite of its own, and end
 	@$(PYTHON) -m deploy.cli demo

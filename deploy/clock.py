@@ -19,7 +19,7 @@ from shared.service import Service
 SETTLE_SECONDS = 120
 POLL_SECONDS = 0.02
 
-_SET = text(
+SET_ADVANCE = text(
     "INSERT INTO test_clock (advance) VALUES (:advance) "
     'ON CONFLICT ("only") DO UPDATE SET advance = excluded.advance'
 )
@@ -106,7 +106,7 @@ class TestClock:
         advance = instant - datetime.now(UTC)  # noqa: TID251 - the offset from machine time
         for part in self._timed:
             async with part.database.engine.begin() as db:
-                await db.execute(_SET, {"advance": advance})
+                await db.execute(SET_ADVANCE, {"advance": advance})
 
     async def _run_timers(self) -> None:
         for part in self._timed:

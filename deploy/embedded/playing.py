@@ -1,17 +1,23 @@
-"""Plays the demonstration on an embedded suite, for ``gongyue demo`` and ``gongyue up --demo``."""
+"""Plays the demonstration (``gongyue demo``) or the example (``gongyue up --demo``) on an embedded suite."""
 
+from collections.abc import Awaitable, Callable
 from pathlib import Path
 
+import httpx
 from rich.console import Console
 
 from deploy.embedded.caller import Caller
 from deploy.embedded.demo import Demo
-from deploy.embedded.member_list import invented_member_list
+from deploy.embedded.example import Example, example_members
 from deploy.embedded.suite import AUTHORITY_KEY, EmbeddedSuite
 from deploy.embedded.systems import MembersSystems
+from deploy.embedded.tries import TRIES
 from shared.kernel.actor import TOKEN_ROLES, Role
 
-MEMBERS_TO_LOOK_AT = 60
+NO_EXAMPLE = (
+    "This folder has data of its own, which stay as they are. "
+    "For a new example: gongyue up --demo --data ANOTHER_FOLDER"
+)
 
 
 async def play(
@@ -26,15 +32,10 @@ async def play(
 ) -> None:
     """Run all steps on a running suite. ``keys``: the folder with its keys. See ``Demo`` for the other arguments."""
     async with suite.client() as http:
-        operator = Caller(http, suite.issuer.token(sub="dev:operator", roles=[Role.OPERATOR]))
-
-        async def advance(days: int) -> None:
-            await operator.post("/v1/test-clock", {"days": days})
-
         await Demo(
             http,
             suite.issuer,
-            advance,
+            _advancing(suite, http),
             systems,
             console,
             member_list=member_list,
@@ -44,26 +45,47 @@ async def play(
         ).play()
 
 
-async def prepare_for_visitors(
-    suite: EmbeddedSuite,
-    systems: MembersSystems,
-    console: Console,
-    keys: Path,
-    convention: bytes | None,
-) -> str:
-    """Play the demonstration if the register is empty. Returns what there is to look at, and who to look at it as."""
+async def fill_example(
+    suite: EmbeddedSuite, console: Console, keys: Path, convention: bytes | None = None
+) -> dict[str, str]:
+    """Fill a running suite without members with the example association. Returns ``suite.example``."""
     async with suite.client() as http:
-        reader = Caller(http)
-        if not (await reader.get("/v1/register"))["members_count"]:
-            console.print("Preparing an example association. This takes about a minute.")
-            members = invented_member_list(MEMBERS_TO_LOOK_AT)
-            await play(suite, systems, console, keys, member_list=members, convention=convention)
-        (member,) = (await reader.get("/v1/members?limit=1"))["items"]
+        async with MembersSystems() as systems:
+            example = Example(
+                http,
+                suite.issuer,
+                _advancing(suite, http),
+                systems,
+                console,
+                member_list=example_members(),
+                convention=convention,
+                authority_key=keys / AUTHORITY_KEY,
+            )
+            await example.begin()
+        suite.example.update(await example.leave_work_to_do())
+    return suite.example
+
+
+def _advancing(suite: EmbeddedSuite, http: httpx.AsyncClient) -> Callable[[int], Awaitable[None]]:
+    operator = Caller(http, suite.issuer.token(sub="dev:operator", roles=[Role.OPERATOR]))
+
+    async def advance(days: int) -> None:
+        await operator.post("/v1/test-clock", {"days": days})
+
+    return advance
+
+
+async def hints_for_visitors(suite: EmbeddedSuite) -> str:
+    """What there is to look at, and who to look at it as."""
+    async with suite.client() as http:
+        members = (await Caller(http).get("/v1/members?limit=1"))["items"]
+    tries = [f"Try this: {suite.url}/en/try/{name}" for name in TRIES if name in suite.example]
     lines = [
+        *(tries or [NO_EXAMPLE]),
         "The bar at the top of the pages lets you be a member, an officer or the public.",
         "",
         "Access tokens for the API, for the header Authorization: Bearer …",
-        f"gongyue token --sub dev:{member['id']}   # {member['legal_name_en']}",
+        *(f"gongyue token --sub dev:{one['id']}   # {one['legal_name_en']}" for one in members),
         *(f"gongyue token --role {role}" for role in sorted(TOKEN_ROLES)),
     ]
     return "\n".join(lines)
