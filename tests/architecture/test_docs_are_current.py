@@ -5,10 +5,12 @@ from pathlib import Path
 
 import pytest
 
+from deploy.embedded.tries import TRIES
 from tests.architecture.generate_docs import DOCUMENTS, text_of
 from tests.architecture.source_code import ROOT
 
 NAMED_FILE = re.compile(r"`((?:services|shared|deploy|docs|tests|unit|integration|e2e)/[\w./-]+)`")
+LINKED_FILE = re.compile(r"\]\((?!https?:)([^)#]+)")
 WRITTEN = [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md")]
 
 
@@ -25,3 +27,19 @@ def test_the_files_that_a_document_names_exist(document: Path) -> None:
         name for name in named if not (ROOT / name).exists() | (ROOT / "tests" / name).exists()
     ]
     assert missing == []
+
+
+@pytest.mark.parametrize("document", WRITTEN, ids=lambda file: file.name)
+def test_the_pages_and_pictures_that_a_document_links_exist(document: Path) -> None:
+    linked = LINKED_FILE.findall(document.read_text(encoding="utf-8"))
+    assert [name for name in linked if not (document.parent / name).exists()] == []
+
+
+@pytest.mark.parametrize(("readme", "language"), [("README.md", "en"), ("README.zh-CN.md", "zh")])
+def test_a_readme_has_the_links_of_the_example_and_commands_that_exist(
+    readme: str, language: str
+) -> None:
+    text = (ROOT / readme).read_text(encoding="utf-8")
+    assert re.findall(rf"\(http://127.0.0.1:8000/{language}/try/(\w+)\)", text) == list(TRIES)
+    targets = re.findall(r"^([\w-]+):", (ROOT / "Makefile").read_text(encoding="utf-8"), re.M)
+    assert {"try", "test"} <= set(re.findall(r"\bmake ([a-z-]+)", text)) <= set(targets)
