@@ -132,8 +132,6 @@ async def test_a_page_on_another_origin_signs_in_and_votes(
                     url=own_url,
                     roles_claim="roles",
                 )
-                portal = Portal(
-                    http, documents_of(world), suite.organ_zone, suite.public_url, sign_in
-                )
+                portal = Portal(http, documents_of(world), suite.organ_zone, own_url, sign_in)
                 pages.router.routes.extend(portal.routes())
                 await signs_in_to_the_pages(browser, own_url, own)

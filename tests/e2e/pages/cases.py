@@ -150,7 +150,7 @@ async def reconsider_a_case(they: Visitor) -> None:
     await they.become("case_officer-3")
     await they.open(path)
     await they.do("Take it on", {"capacity": "reviewer", "no_conflict": True})
-    await they.do("Decide the reconsideration", {"outcome": "confirmed", "text": "维持原决定。"})
+    await they.do("Decide the reconsideration", {"outcome": "upheld", "text": "维持原决定。"})
     await they.do("Publish", {"text.zh": "经复议，维持原决定。"})
     await they.do("Correct the published result", {"text.zh": "该单位已整改。"})
 
