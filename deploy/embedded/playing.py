@@ -79,11 +79,16 @@ async def hints_for_visitors(suite: EmbeddedSuite) -> str:
     """What there is to look at, and who to look at it as."""
     async with suite.client() as http:
         members = (await Caller(http).get("/v1/members?limit=1"))["items"]
-    tries = [f"Try this: {suite.url}/en/try/{name}" for name in TRIES if name in suite.example]
+    tries = [
+        f"Try this: {suite.url}/en/try/{name}   试一试：{suite.url}/zh/try/{name}"
+        for name in TRIES
+        if name in suite.example
+    ]
     lines = [
         *(tries or [NO_EXAMPLE]),
         "The bar at the top of the pages lets you be a member, an officer or the public.",
         "",
+        "The command gongyue is in .venv/bin. In a second terminal, first run: . .venv/bin/activate",
         "Access tokens for the API, for the header Authorization: Bearer …",
         *(f"gongyue token --sub dev:{one['id']}   # {one['legal_name_en']}" for one in members),
         *(f"gongyue token --role {role}" for role in sorted(TOKEN_ROLES)),

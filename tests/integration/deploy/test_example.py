@@ -158,6 +158,9 @@ def test_everybody_has_a_task_after_a_month_and_in_a_fresh_example(data: Path) -
         everybody_has_a_task(visitor)
         the_first_page_has_the_links(visitor)
         the_recount_holds(visitor)
+        authority = {"login_hint": "authority", "to": "/en/oversight-reports"}
+        (key,) = re.findall(r"\.gongyue/([\w/.]+)", visitor.get("/sign-in", params=authority).text)
+        assert (data / key).exists()
         one_vote_decides(visitor)
     with running(data, "--fresh") as visitor:
         everybody_has_a_task(visitor)
