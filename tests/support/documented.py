@@ -53,6 +53,7 @@ JSON = "application/json"
 
 Operations = list[tuple[str, re.Pattern[str], dict[str, Any]]]
 
+_documents: dict[tuple[str, int], dict[str, Any]] = {}
 _known: dict[tuple[str, int], Operations] = {}
 _calls: dict[tuple[str, int], Calls] = {}
 
@@ -89,10 +90,18 @@ def _check_actions(apps: Sequence[FastAPI], path: str, body: Any) -> None:
         assert any(a.operation.call in acts() for a in found if a), f"{action!r} has no words"
 
 
+def document_of(app: FastAPI) -> dict[str, Any]:
+    """The OpenAPI document of the first app with these routes. Making it takes half a second."""
+    name = app.state.service.name, len(app.routes)
+    if name not in _documents:
+        _documents[name] = app.openapi()
+    return _documents[name]
+
+
 def _calls_of(app: FastAPI) -> Calls:
     name = app.state.service.name, len(app.routes)
     if name not in _calls:
-        _calls[name] = Calls([app.openapi()])
+        _calls[name] = Calls([document_of(app)])
     return _calls[name]
 
 
@@ -100,7 +109,7 @@ def _operations(app: FastAPI) -> Operations:
     """The operations of an app, those with fewer parameters in their paths first."""
     name = app.state.service.name, len(app.routes)
     if name not in _known:
-        paths = sorted(app.openapi()["paths"].items(), key=lambda item: item[0].count("{"))
+        paths = sorted(document_of(app)["paths"].items(), key=lambda item: item[0].count("{"))
         _known[name] = [
             (method.upper(), re.compile(re.sub(r"\{\w+\}", "[^/]+", path)), one["responses"])
             for path, operations in paths

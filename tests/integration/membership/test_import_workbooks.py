@@ -10,7 +10,9 @@ from openpyxl import Workbook
 from services.membership.usecases.imports import MOST_ATTEMPTS
 from services.membership.usecases.workbooks import XLSX
 from tests.integration.membership.office import Json, Office
-from tests.integration.membership.test_imports import COLUMNS, a_list, given, report
+from tests.integration.membership.test_imports import COLUMNS, a_list, report
+from tests.support.data import given
+from tests.support.documented import document_of
 from tests.unit.membership.workbook import SHEET, sheet_of, with_parts, workbook, xml_row
 
 
@@ -147,7 +149,7 @@ async def status_of(office: Office, job: Json) -> str:
 
 
 async def test_both_media_types_are_documented_with_an_example(office: Office) -> None:
-    operation = office.app.app.openapi()["paths"]["/v1/imports"]["post"]
+    operation = document_of(office.app.app)["paths"]["/v1/imports"]["post"]
     content = operation["requestBody"]["content"]
     assert set(content) == {"text/csv", XLSX}
     assert all(described["example"] for described in content.values())

@@ -4,7 +4,6 @@ import asyncio
 import csv
 import io
 import json
-from pathlib import Path
 
 import pytest
 
@@ -14,9 +13,8 @@ from shared.contracts.membership import MemberAcceded, RepresentativeAppointed
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.kernel.chain import EMPTY_HEAD, next_head
 from tests.integration.membership.office import DAY, Json, Office, Unit, deciders
+from tests.support.data import given
 from tests.support.suite import ISSUER
-
-DATA = Path(__file__).parents[3] / ".." / "shared" / "data"
 
 COLUMNS = (
     "legal_name_zh",
@@ -27,14 +25,6 @@ COLUMNS = (
     "contact_email",
     "acceded_on",
 )
-
-
-def given(name: str) -> bytes:
-    """A file from the shared data folder. Skips the test if the file is absent."""
-    path = DATA / name
-    if not path.exists():
-        pytest.skip(f"{name} is absent")
-    return path.read_bytes()
 
 
 def a_list(*units: Unit, acceded_on: str = "2014-08-21", encoding: str = "utf-8") -> bytes:

@@ -9,7 +9,8 @@ from deploy.embedded.caller import if_match
 from services.membership.usecases.workbooks import XLSX
 from shared.contracts.membership import MemberRecordChanged
 from tests.integration.membership.office import Json, Office, Unit, particulars_of
-from tests.integration.membership.test_imports import given, report
+from tests.integration.membership.test_imports import report
+from tests.support.data import given
 
 Rows = list[dict[str, str]]
 

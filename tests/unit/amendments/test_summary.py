@@ -2,17 +2,14 @@
 
 import re
 from difflib import SequenceMatcher
-from pathlib import Path
-
-import pytest
 
 from services.amendments.domain.headings import ProvisionKind
 from services.amendments.domain.provision import LANGUAGES, is_wording
 from services.amendments.domain.reading import read_published_text
 from services.amendments.store.summary import bundled_summary
+from tests.support.data import real_convention
 from tests.unit.amendments.domain.texts import published
 
-AS_FOUND = Path(__file__).parents[4] / "shared" / "data" / "convention.txt"
 LONGEST_COPY = {"zh": 14, "en": 40}
 
 
@@ -32,9 +29,8 @@ def test_the_summary_can_be_imported() -> None:
     assert read_published_text(published(text), text.titles).text == text
 
 
-@pytest.mark.skipif(not AS_FOUND.exists(), reason="../shared/data/convention.txt is absent")
 def test_the_summary_does_not_copy_sentences_of_the_convention() -> None:
-    real = read_published_text(AS_FOUND.read_text("utf-8"), {}).text
+    real = read_published_text(real_convention(), {}).text
     for provision in bundled_summary().text.provisions:
         if provision.kind is ProvisionKind.CHAPTER:
             continue

@@ -2,7 +2,6 @@
 
 import json
 import re
-from pathlib import Path
 
 import pytest
 from hypothesis import given, settings
@@ -13,20 +12,15 @@ from services.amendments.domain.provision import ConventionText
 from services.amendments.domain.reading import read_published_text
 from services.amendments.domain.text_errors import PublishedTextUnreadable
 from tests.support.convention import TITLE, made_up_text, published_page
+from tests.support.data import DATA, real_convention
 from tests.unit.amendments.domain.generated import texts
 from tests.unit.amendments.domain.texts import a_text, published
 
-AS_FOUND = Path(__file__).parents[5] / "shared" / "data" / "convention.txt"
 
-
-SAVED = Path(__file__).parents[5] / "shared" / "data" / "lists"
-
-
-@pytest.mark.skipif(not SAVED.exists(), reason="../shared/data/lists is absent")
 @pytest.mark.parametrize("name", ["convention-no-space.txt", "convention-paragraphs.txt"])
 def test_a_text_is_read_as_people_save_it(name: str) -> None:
-    expected = json.loads((SAVED / "expected.json").read_text("utf-8"))[name]
-    read = read_published_text((SAVED / name).read_text("utf-8"), TITLE)
+    expected = json.loads((DATA / "lists/expected.json").read_bytes())[name]
+    read = read_published_text((DATA / "lists" / name).read_text("utf-8"), TITLE)
     text = "".join(str(provision.texts["zh"]) for provision in read.text.provisions)
     assert all(sentence in text for sentence in expected["must_say"])
 
@@ -148,9 +142,8 @@ def test_ascii_punctuation_between_chinese_characters_becomes_full_width() -> No
     assert text.get("art_2_2").texts["zh"] == "诚信 (1:2)"
 
 
-@pytest.mark.skipif(not AS_FOUND.exists(), reason="../shared/data/convention.txt is absent")
 def test_the_published_page_of_the_reference_convention_can_be_parsed() -> None:
-    read = read_published_text(AS_FOUND.read_text("utf-8"), TITLE)
+    read = read_published_text(real_convention(), TITLE)
     text = read.text
     assert [p.id for p in text.of_kind(ProvisionKind.ARTICLE)] == [f"art_{n}" for n in range(1, 32)]
     assert [len(text.children(f"ch_{n}")) for n in range(1, 5)] == [5, 13, 7, 6]

@@ -1,7 +1,6 @@
 """Member lists as people save them. The files in the shared data folder stand for kinds."""
 
 import json
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -12,14 +11,12 @@ from services.membership.domain.errors import MemberListUnreadable
 from services.membership.domain.list_problems import explained
 from services.membership.domain.member_list import CheckedRow, checked_rows
 from services.membership.usecases.imports import READERS, media_type_of
+from tests.support.data import given
 from tests.support.register import SECTORS
 from tests.unit.membership.domain.test_member_list import KNOWN, TODAY
 
-LISTS = Path(__file__).parents[4].parent / "shared" / "data" / "lists"
-EXPECTED: dict[str, Any] = (
-    json.loads((LISTS / "expected.json").read_text("utf-8")) if LISTS.exists() else {}
-)
-NAMES = [name for name in EXPECTED if not name.startswith(("convention", "settings"))] or [""]
+EXPECTED: dict[str, Any] = json.loads(given("lists/expected.json"))
+NAMES = [name for name in EXPECTED if not name.startswith("convention")]
 KEYS = {"legal_name_zh", "legal_name_en", "legal_representative", "contact_email"}
 
 
@@ -41,12 +38,11 @@ def shown(row: CheckedRow) -> dict[str, str]:
     }
 
 
-@pytest.mark.skipif(not EXPECTED, reason="../shared/data/lists is absent")
 @pytest.mark.parametrize("name", NAMES)
 def test_a_list_is_read_right_or_refused_with_the_cause(name: str) -> None:
     expected = EXPECTED[name]
     try:
-        rows = read((LISTS / name).read_bytes())
+        rows = read(given(f"lists/{name}"))
         said = {row.line: " ".join(map(str, row.problems)) for row in rows if row.problems}
     except MemberListUnreadable as refusal:
         rows, said = [], {1: str(refusal.facts["reason"])}

@@ -4,7 +4,6 @@ import codecs
 import json
 from collections.abc import Iterator
 from datetime import date
-from pathlib import Path
 
 import pytest
 
@@ -14,6 +13,7 @@ from services.membership.domain.csv_files import MOST_COLUMNS, MOST_LINES, csv_r
 from services.membership.domain.encodings import UNCLEAR_ENCODING
 from services.membership.domain.errors import MemberListUnreadable, Problem
 from services.membership.domain.member_list import CheckedRow, checked_rows
+from tests.support.data import DATA
 from tests.support.register import SECTORS
 from tests.unit.membership.domain.examples import ANOTHER_IDENTIFIER, IDENTIFIER
 
@@ -22,11 +22,6 @@ TODAY = date(2026, 3, 10)
 HEADER = ",".join(COLUMNS)
 GOOD = f"甲公司,A Co.,{IDENTIFIER},access_service,张三,a@b.example,2005-03-09"
 OTHER = f"乙公司,B Co.,{ANOTHER_IDENTIFIER},product_maker,李四,b@b.example,2005-03-09"
-
-DATA = Path(__file__).parents[4].parent / "shared" / "data"
-needs_data = pytest.mark.skipif(
-    not (DATA / "roll.csv").exists(), reason="../shared/data (member lists) is absent"
-)
 
 
 def read_member_list(data: bytes) -> Iterator[CheckedRow]:
@@ -265,7 +260,6 @@ def test_a_spreadsheet_cell_without_text_is_reported_with_its_type(
     assert [str(problem) for problem in row.problems] == [said]
 
 
-@needs_data
 def test_a_messy_list_has_exactly_the_expected_problems() -> None:
     expected = json.loads((DATA / "roll-messy.expected.json").read_text("utf-8"))
     rows = list(read_member_list((DATA / "roll-messy.gb18030.csv").read_bytes()))
@@ -277,7 +271,6 @@ def test_a_messy_list_has_exactly_the_expected_problems() -> None:
     assert sum(row.entry is not None for row in rows) == expected["accepted"]
 
 
-@needs_data
 @pytest.mark.parametrize("mark", [b"", codecs.BOM_UTF8])
 def test_a_correct_list_of_1200_units_has_no_problems(mark: bytes) -> None:
     rows = list(read_member_list(mark + (DATA / "roll.csv").read_bytes()))
