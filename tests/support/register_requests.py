@@ -42,7 +42,7 @@ async def release_claim_codes(world: World) -> Request:
 
 async def claim_membership(world: World) -> Request:
     json = {"code": await world.claim_code(), "name": "张磊"}
-    return post("/v1/claims", Who.STRANGER, json)
+    return post("/v1/claims", Who.LEGAL, json)  # a stranger would be none for later tests
 
 
 async def read_register(_: World) -> Request:

@@ -1,17 +1,24 @@
-"""Checks every operation for every kind of caller against the table in ``authority``."""
+"""Checks every operation for every kind of caller against the table in ``authority``, and its response against the API document.
+
+Making the data takes most of the time, so all questions about an operation are asked of the same data.
+"""
 
 import re
 from collections.abc import Iterable
+from dataclasses import replace
 from typing import Any
 
 import httpx
 import pytest
+import pytest_asyncio
 from starlette.routing import Route
 
 from shared.http.access import Access
 from shared.kernel.actor import Actor
+from tests.integration.http.api_documents import check_response, documents_of
 from tests.integration.http.authority import AUTHORITY, row_of
 from tests.support.requests import REQUESTS, Operation
+from tests.support.text_requests import ONCE
 from tests.support.world import Request, Who, World
 
 pytestmark = pytest.mark.asyncio(loop_scope="session")
@@ -26,30 +33,23 @@ OF_A_MEMBER = [
     and operation[0] != "cases"  # a unit that left can still act in its own matters
 ]
 LEAVING = ("withdraw", "retract_withdrawal")  # a unit that left gets 409 here
-HIDDEN = [operation for operation in REQUESTS if 404 in row_of(operation).values()]
-
-
-def all_refused(operation: Operation) -> list[Who]:
-    """The callers that the operation refuses, and one for each status of success. Each success needs new data."""
-    expected = row_of(operation)
-    accepted = {status: who for who, status in expected.items() if status < 400}
-    return [who for who, status in expected.items() if status >= 400 or accepted[status] is who]
 
 
 async def differences(world: World, operation: Operation, callers: Iterable[Who]) -> list[str]:
-    """The ``callers`` that get another status than the table says, as messages."""
+    """The ``callers`` that get another status than the table says, as messages. Each success gets new data."""
     fresh, expected = REQUESTS[operation], row_of(operation)
     shared, found = await fresh(world), []
     for who in callers:
         acts = expected[who] < 400 and shared.method != "GET"
-        request = await fresh(world) if acts else shared
-        answer = await world.send(request, who)
+        answer = await world.send(await fresh(world) if acts else shared, who)
         if answer.status_code != expected[who]:
-            found.append(
-                f"{operation[1]} by {who}: expected {expected[who]}, got {answer.status_code}"
-                f" for {request.method} {request.path}: {answer.text[:300]}"
-            )
+            found.append(described(answer, who, expected[who]))
     return found
+
+
+def described(answer: httpx.Response, who: Who, expected: int) -> str:
+    sent = f"{answer.request.method} {answer.request.url.path} by {who}"
+    return f"{sent}: expected {expected}, got {answer.status_code}: {answer.text[:300]}"
 
 
 def documented(world: World) -> set[Operation]:
@@ -89,10 +89,59 @@ async def test_no_route_is_undocumented(world: World) -> None:
         assert plain == {"/livez", "/readyz", "/metrics"}
 
 
+@pytest_asyncio.fixture(loop_scope="session", scope="module")
+async def documents(world: World) -> dict[str, Any]:
+    return documents_of(world)
+
+
 @pytest.mark.parametrize("operation", REQUESTS, ids=".".join)
-async def test_callers_get_the_status_in_the_table(world: World, operation: Operation) -> None:
-    found = await differences(world, operation, all_refused(operation))
-    assert not found, "\n".join(found)
+async def test_callers_get_the_status_in_the_table_and_the_documented_response(
+    world: World, documents: dict[str, Any], operation: Operation
+) -> None:
+    """All refused callers, and one for each status of success."""
+    request, expected = await REQUESTS[operation](world), row_of(operation)
+    await check_refused(world, operation, request)
+    if operation in OF_A_MEMBER:
+        await check_left(world, operation, request)
+    accepted = {status: who for who, status in expected.items() if status < 400}
+    if operation not in ONCE:
+        answer = await world.send(request)
+        assert answer.is_success, answer.text
+        check_response(documents, operation, answer)
+        if accepted.get(answer.status_code) is request.by:
+            del accepted[answer.status_code]
+    for status, who in accepted.items():
+        again = request if request.method == "GET" else await REQUESTS[operation](world)
+        answer = await world.send(again, who)
+        assert answer.status_code == status, described(answer, who, status)
+
+
+async def check_refused(world: World, operation: Operation, request: Request) -> None:
+    """A hidden resource gets the body and the headers of a missing one, so that nothing reveals that it exists."""
+    refused = {who: status for who, status in row_of(operation).items() if status >= 400}
+    absent = await missing(world, request) if 404 in refused.values() else ()
+    for who, status in refused.items():
+        answer = await world.send(request, who)
+        assert answer.status_code == status, described(answer, who, status)
+        assert status != 404 or comparable(answer) == absent, who
+
+
+async def missing(world: World, request: Request) -> tuple[Any, ...]:
+    """The response for a resource that does not exist, to the permitted caller, from whom nothing is hidden."""
+    elsewhere, ids = ID.subn("f" * 32, request.path)
+    if not ids:
+        elsewhere = request.path.partition("?")[0] + "/nothing/here"
+    return comparable(await world.send(replace(request, path=elsewhere, own="")))
+
+
+async def check_left(world: World, operation: Operation, request: Request) -> None:
+    """The representative of a unit that left cannot act for it."""
+    path = request.path.replace(request.own or world.own, world.left)
+    answer = await world.send(
+        Request(request.method, path, Who.LEFT, request.json, headers=request.headers)
+    )
+    expected = (409, "not_member") if operation[1] in LEAVING else (403, "no_mandate")
+    assert (answer.status_code, answer.json()["code"]) == expected
 
 
 @pytest.mark.soak
@@ -109,46 +158,12 @@ async def test_every_caller_gets_the_status_in_the_table(
     assert not found, "\n".join(found)
 
 
-@pytest.mark.parametrize("operation", OF_A_MEMBER, ids=".".join)
-async def test_representative_of_a_unit_that_left_cannot_act_for_it(
-    world: World, operation: Operation
-) -> None:
-    request = await REQUESTS[operation](world)
-    path = request.path.replace(request.own or world.own, world.left)
-    answer = await world.send(
-        Request(request.method, path, Who.LEFT, request.json, headers=request.headers)
-    )
-    expected = (409, "not_member") if operation[1] in LEAVING else (403, "no_mandate")
-    assert (answer.status_code, answer.json()["code"]) == expected
-
-
 async def test_mandate_of_another_unit_is_not_found_under_the_own_unit(world: World) -> None:
     registrar, full = world.as_(Who.REGISTRAR), world.as_(Who.FULL)
     (foreign,) = (await registrar.get(f"/v1/members/{world.other}/representatives"))["items"]
     path = f"/v1/members/{world.own}/representatives/{foreign['id']}"
     assert (await full.ask("GET", path)).status_code == 404
     assert (await full.ask("POST", f"{path}/removal")).status_code == 404
-
-
-@pytest.mark.parametrize("operation", HIDDEN, ids=".".join)
-async def test_hidden_resource_gets_the_same_response_as_a_missing_one(
-    world: World, operation: Operation
-) -> None:
-    """Body and headers are the same, so that the response does not reveal that the resource exists.
-
-    The response to the permitted caller is compared, because to him the resource would not be hidden.
-    """
-    request = await REQUESTS[operation](world)
-    elsewhere, ids = ID.subn("f" * 32, request.path)
-    if not ids:
-        elsewhere = request.path.partition("?")[0] + "/nothing/here"
-    unknown = Request(
-        request.method, elsewhere, request.by, request.json, request.content, request.headers
-    )
-    absent = comparable(await world.send(unknown))
-    for who, status in row_of(operation).items():
-        if status == 404:
-            assert comparable(await world.send(request, who)) == absent, who
 
 
 async def test_routes_without_access_control_are_detected(
@@ -161,7 +176,9 @@ async def test_routes_without_access_control_are_detected(
 
     monkeypatch.setattr(Access, "check", let_in)
     for operation in (("notifications", "issue_circular"), ("membership", "read_import")):
-        assert await differences(world, operation, Who)
+        request = await REQUESTS[operation](world)
+        with pytest.raises(AssertionError, match=r"expected 40\d, got 20\d"):
+            await check_refused(world, operation, request)
 
 
 def comparable(answer: httpx.Response) -> tuple[Any, ...]:

@@ -100,32 +100,29 @@ async def test_only_one_of_twenty_concurrent_changes_is_stored(world: World) -> 
     assert await full.get(path) == made.json()
 
 
-@pytest.mark.parametrize("operation", REQUIRED, ids=".".join)
-async def test_if_match_is_required_and_only_one_of_several_concurrent_actions_succeeds(
+@pytest.mark.parametrize("operation", [*REQUIRED, *OPTIONAL], ids=".".join)
+async def test_only_the_current_etag_is_accepted_and_where_it_is_required_only_once(
     world: World, operation: Operation
 ) -> None:
     request = await REQUESTS[operation](world)
+    for tag in NO_MATCH:
+        answer = await world.send(request, headers={"If-Match": tag})
+        assert (answer.status_code, answer.json()["code"]) == (412, "outdated"), tag
+    named = request.headers.get("If-Match")
+    current = {"If-Match": f'"0-seen", {named}' if named else "*"}
+    if operation in OPTIONAL:
+        assert (await world.send(request, headers=current)).is_success
+        return
     headers = {name: value for name, value in request.headers.items() if name != "If-Match"}
     answer = await world.as_(request.by, request.own).ask(
         request.method, request.path, request.json, headers=headers
     )
     assert (answer.status_code, answer.json()["code"]) == (428, "precondition_required")
-    answers = await asyncio.gather(*(world.send(request) for _ in range(CONCURRENT)))
+    answers = await asyncio.gather(
+        *(world.send(request, headers=current) for _ in range(CONCURRENT))
+    )
     refused = Counter(answer.status_code for answer in answers if not answer.is_success)
     assert refused == {412: CONCURRENT - 1}
-
-
-@pytest.mark.parametrize("operation", [*REQUIRED, *OPTIONAL], ids=".".join)
-async def test_wrong_etags_are_refused_and_the_current_one_is_accepted(
-    world: World, operation: Operation
-) -> None:
-    request = await REQUESTS[operation](world)
-    named = request.headers.get("If-Match")
-    for tag in NO_MATCH:
-        answer = await world.send(request, headers={"If-Match": tag})
-        assert (answer.status_code, answer.json()["code"]) == (412, "outdated"), tag
-    tags = f'"0-seen", {named}' if named else "*"
-    assert (await world.send(request, headers={"If-Match": tags})).is_success
 
 
 async def test_star_matches_any_version(world: World) -> None:

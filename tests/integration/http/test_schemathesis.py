@@ -1,4 +1,4 @@
-"""Schemathesis: every response is as the OpenAPI document describes it."""
+"""Schemathesis: the response to any generated request is as the OpenAPI document describes it."""
 
 import asyncio
 import re
@@ -7,17 +7,15 @@ from typing import Any
 
 import httpx
 import pytest
-import pytest_asyncio
-import schemathesis
 from hypothesis import HealthCheck, Phase, given, seed, settings
 from hypothesis import strategies as st
 from hypothesis.errors import Unsatisfiable
 from schemathesis import Case, GenerationMode
 from schemathesis.checks import CHECKS, load_all_checks
 
+from tests.integration.http.api_documents import documents_of, operation_id_of
 from tests.support.postgres import TestPostgres
 from tests.support.requests import REQUESTS, Operation
-from tests.support.text_requests import ONCE
 from tests.support.world import Request, Who, World, peopled_world
 
 EXAMPLES = 100
@@ -34,23 +32,6 @@ LEFT_OUT = {
 LEFT_OUT_OF = {
     "import_members": {"negative_data_rejection": "any text is valid CSV according to the schema"}
 }
-
-COMMON = {
-    "read_gauges",
-    "list_incoming_events",
-    "retry_incoming_event",
-    "discard_incoming_event",
-    "list_poison_messages",
-    "retry_poison_message",
-    "discard_poison_message",
-    "list_outgoing_events",
-    "list_acts",
-}
-
-
-def operation_id_of(service: str, name: str) -> str:
-    """The id of an operation. Those that all services have end in the name of the service."""
-    return f"{name}_of_{service}" if name in COMMON else name
 
 
 class Running:
@@ -77,20 +58,6 @@ class Running:
         return await REQUESTS[operation](self.world)
 
 
-def documents_of(world: World) -> dict[str, Any]:
-    """The OpenAPI documents of the services."""
-    return {
-        service: schemathesis.openapi.from_dict(without_tokens(app.openapi()))
-        for service, app in world.apps.items()
-    }
-
-
-@pytest_asyncio.fixture(loop_scope="session", scope="module")
-async def documents(world: World) -> dict[str, Any]:
-    """The OpenAPI documents of the services."""
-    return documents_of(world)
-
-
 @pytest.fixture(scope="module")
 def running(postgres: TestPostgres) -> Iterator[Running]:
     """The running services and their event loop."""
@@ -98,19 +65,6 @@ def running(postgres: TestPostgres) -> Iterator[Running]:
         opened = peopled_world(postgres)
         yield Running(runner, runner.run(opened.__aenter__()))
         runner.run(opened.__aexit__(None, None, None))
-
-
-@pytest.mark.asyncio(loop_scope="session")
-@pytest.mark.parametrize("operation", [o for o in REQUESTS if o not in ONCE], ids=".".join)
-async def test_a_valid_request_gets_the_documented_response(
-    world: World, documents: dict[str, Any], operation: Operation
-) -> None:
-    service, name = operation
-    answer = await world.send(await REQUESTS[operation](world))
-    assert answer.is_success
-    documents[service].find_operation_by_id(operation_id_of(service, name)).validate_response(
-        answer
-    )
 
 
 @pytest.mark.soak
@@ -145,18 +99,6 @@ def test_any_request_gets_a_documented_response(running: Running, operation: Ope
             assert mode is GenerationMode.NEGATIVE
             parameters_of_path = [p for p in described.iter_parameters() if p.location != "header"]
             assert not [*described.body, *parameters_of_path]
-
-
-def without_tokens(document: dict[str, Any]) -> dict[str, Any]:
-    """The OpenAPI document without its security part, because the tests add real tokens themselves."""
-    paths = {
-        path: {
-            method: {key: value for key, value in operation.items() if key != "security"}
-            for method, operation in operations.items()
-        }
-        for path, operations in document["paths"].items()
-    }
-    return {**document, "paths": paths}
 
 
 def parameters(template: str, path: str) -> dict[str, str]:

@@ -14,8 +14,20 @@ from tests.support.world import Who, World
 
 pytestmark = pytest.mark.asyncio(loop_scope="session")
 
+ALWAYS_WHOLE = {
+    "list_application_documents",
+    "list_own_votes",
+    "list_circular_documents",
+    "list_events",
+}
+SEALED = "list_oversight_reports"
+"""Its spreadsheet has room for ten, so its test has a database of its own."""
+
 LISTS = [
-    operation for operation in REQUESTS if operation[1].startswith(("list_", "search_", "find_"))
+    operation
+    for operation in REQUESTS
+    if operation[1].startswith(("list_", "search_", "find_"))
+    and operation[1] not in {*ALWAYS_WHOLE, SEALED}
 ]
 
 
@@ -23,8 +35,6 @@ LISTS = [
 async def test_every_list_is_a_spreadsheet(world: World, operation: Operation) -> None:
     request = await REQUESTS[operation](world)
     found = (await world.send(request, request.by)).json()
-    if "next_cursor" not in found:
-        pytest.skip("a list that is always whole")
     file = await world.send(request, request.by, {"Accept": CSV})
     assert file.status_code == 200, file.text
     assert file.headers["content-disposition"].endswith('.csv"')
@@ -36,6 +46,12 @@ async def test_every_list_is_a_spreadsheet(world: World, operation: Operation) -
     sheet = openpyxl.load_workbook(io.BytesIO(workbook.content)).active
     assert sheet is not None
     assert sheet.max_row >= len(rows) + 1
+
+
+async def test_no_list_with_pages_is_left_out(world: World) -> None:
+    for operation in REQUESTS:
+        if operation[1] in ALWAYS_WHOLE:
+            assert "next_cursor" not in (await world.send(await REQUESTS[operation](world))).json()
 
 
 async def test_a_spreadsheet_has_all_items_with_the_filter_of_the_caller(world: World) -> None:

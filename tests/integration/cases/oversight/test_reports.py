@@ -1,8 +1,10 @@
 """Complaints about the organ, from the report to the authority's answer (Art. 24)."""
 
 import base64
+import io
 from typing import Any
 
+import openpyxl
 import pytest
 from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey
@@ -10,9 +12,12 @@ from pydantic import SecretStr
 
 from deploy.embedded.caller import Caller
 from deploy.oversight import check_receipt, open_report, public_half, seal_answer
+from services.cases.api.oversight import MOST_ON_A_PAGE
 from services.cases.sealing import Sealer, new_code
 from services.cases.service import cases
 from services.cases.settings import CasesSettings
+from shared.http.problems import TableTooLong
+from shared.http.spreadsheet import CSV, XLSX
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.messaging.memory import MemoryBus
 from shared.service import Part
@@ -188,3 +193,16 @@ def test_production_needs_both_keys() -> None:
     for settings in (CasesSettings(authority_key=key), CasesSettings(receipt_key=SecretStr(key))):
         with pytest.raises(ValueError, match="is needed in production"):
             cases(settings, suite)
+
+
+async def test_a_spreadsheet_has_all_sealed_reports_or_is_refused(app: RunningApp) -> None:
+    authority = authority_of(app)
+    for _ in range(MOST_ON_A_PAGE):
+        await app.public.post(PATH, {"text": TEXT}, expect=201)
+    file = await authority.ask("GET", PATH, headers={"Accept": CSV}, expect=200)
+    assert len(file.text.splitlines()) == MOST_ON_A_PAGE + 1
+    workbook = await authority.ask("GET", PATH, headers={"Accept": XLSX}, expect=200)
+    assert openpyxl.load_workbook(io.BytesIO(workbook.content)).active.max_row == MOST_ON_A_PAGE + 1
+    await app.public.post(PATH, {"text": TEXT}, expect=201)
+    refused = await authority.ask("GET", PATH, headers={"Accept": CSV})
+    assert refused.json()["code"] == TableTooLong.code

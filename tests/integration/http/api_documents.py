@@ -1,0 +1,52 @@
+"""The OpenAPI documents of the services, as Schemathesis reads them."""
+
+from typing import Any
+
+import httpx
+import schemathesis
+
+from tests.support.requests import Operation
+from tests.support.world import World
+
+COMMON = {
+    "read_gauges",
+    "list_incoming_events",
+    "retry_incoming_event",
+    "discard_incoming_event",
+    "list_poison_messages",
+    "retry_poison_message",
+    "discard_poison_message",
+    "list_outgoing_events",
+    "list_acts",
+}
+
+
+def operation_id_of(service: str, name: str) -> str:
+    """The id of an operation. Those that all services have end in the name of the service."""
+    return f"{name}_of_{service}" if name in COMMON else name
+
+
+def documents_of(world: World) -> dict[str, Any]:
+    """The OpenAPI documents of the services."""
+    return {
+        service: schemathesis.openapi.from_dict(without_tokens(app.openapi()))
+        for service, app in world.apps.items()
+    }
+
+
+def check_response(documents: dict[str, Any], operation: Operation, answer: httpx.Response) -> None:
+    """Fail unless the response is as the document describes it."""
+    described = documents[operation[0]].find_operation_by_id(operation_id_of(*operation))
+    described.validate_response(answer)
+
+
+def without_tokens(document: dict[str, Any]) -> dict[str, Any]:
+    """The OpenAPI document without its security part, because the tests add real tokens themselves."""
+    paths = {
+        path: {
+            method: {key: value for key, value in operation.items() if key != "security"}
+            for method, operation in operations.items()
+        }
+        for path, operations in document["paths"].items()
+    }
+    return {**document, "paths": paths}
