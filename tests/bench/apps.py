@@ -15,13 +15,13 @@ from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from functools import partial
+from importlib import import_module
 from pathlib import Path
 from typing import Any
 
 import httpx
 from fastapi import FastAPI
 
-from deploy.declared import services
 from deploy.issuer import DevelopmentIssuer
 from services.amendments.domain.vote import SALT_BYTES, Vote
 from services.amendments.usecases.votes import Cast, Receipt
@@ -31,9 +31,9 @@ from shared.serve import keep_what_exists, server
 from shared.service import Part, create_app
 from tests.bench import textbook_api
 from tests.support.eventually import eventually
+from tests.support.ports import free_port
 from tests.support.suite import ISSUER
 from tests.support.tools import find_tool
-from tests.support.topologies import free_port
 from tests.unit.amendments.domain.ballots import NOW
 
 
@@ -102,7 +102,7 @@ class ReadyReceipts:
 
 
 def _ours(name: str, folder: Path) -> FastAPI:
-    (service,) = (service for service in services() if service.name == name)
+    service = getattr(import_module(f"services.{name}.service"), name)()
     return create_app(service, MemoryBus(), parts={Part.API}, tokens=issuer(folder).verifier())
 
 
@@ -128,7 +128,10 @@ def _hello(_folder: Path) -> FastAPI:
 
 
 APPS: Mapping[str, Callable[[Path], FastAPI]] = {
-    **{service.name: partial(_ours, service.name) for service in services()},
+    **{
+        name: partial(_ours, name)
+        for name in ("membership", "cases", "amendments", "notifications")
+    },
     "votes_without_database": _votes_without_database,
     "textbook": _textbook,
     "hello": _hello,

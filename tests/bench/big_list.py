@@ -22,7 +22,7 @@ from shared.settings import OWN_ISSUER
 from tests.bench.goal import Count, Figure, Measured, p99, size
 from tests.bench.servers import Servers
 from tests.support.eventually import eventually
-from tests.support.topologies import free_port
+from tests.support.ports import free_port
 
 ROWS = size(5_000, 50)
 KNOWN = size(200, 2)

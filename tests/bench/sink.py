@@ -9,8 +9,8 @@ from pathlib import Path
 
 from tests.support.eventually import eventually
 from tests.support.gateway import accepts
+from tests.support.ports import free_port
 from tests.support.tools import Tool
-from tests.support.topologies import free_port
 
 _CONFIGURATION = """
 daemon off; worker_processes 1; pid {folder}/pid; error_log {folder}/errors;

@@ -26,8 +26,8 @@ from tests.e2e.test_frontend import oidc_provider, signed_in_at
 from tests.integration.http.sockets import listening
 from tests.support.browser import chromium
 from tests.support.mailbox import Mailbox, mailbox
+from tests.support.ports import free_port
 from tests.support.postgres import TestPostgres
-from tests.support.topologies import free_port
 from tests.support.world import completed
 
 LI = "li.min@unit.example"

@@ -22,10 +22,10 @@ from deploy.portal.sign_in import SignIn
 from tests.integration.http.sockets import listening
 from tests.support.browser import chromium, reload_with_old_token
 from tests.support.node import FOLDER, node_with
+from tests.support.ports import free_port
 from tests.support.postgres import TestPostgres
 from tests.support.proposal_requests import opened
 from tests.support.suite import SUITE
-from tests.support.topologies import free_port
 from tests.support.world import World, fresh_services, running_world
 
 HERE = Path(__file__).parent / "frontend"

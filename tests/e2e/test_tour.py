@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 
 from tests.architecture.source_code import ROOT
-from tests.support.topologies import free_port
+from tests.support.ports import free_port
 
 BLOCK = re.compile(r"^```sh\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 START = re.compile(r"^(\.venv/bin/gongyue up[^#\n]*).*$", re.MULTILINE)

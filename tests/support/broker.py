@@ -220,6 +220,8 @@ class RabbitNode:
             "RABBITMQ_SCHEMA_DIR": str(folder / "schema"),
             "RABBITMQ_GENERATED_CONFIG_DIR": str(folder / "config"),
             "RABBITMQ_PID_FILE": str(folder / "rabbit.pid"),
+            # Otherwise the nodes of all workers run on the first two cores.
+            "RABBITMQ_SCHEDULER_BIND_TYPE": "u",
             "RABBITMQ_NODENAME": self.name,
             "RABBITMQ_DIST_PORT": str(self._distribution_port),
             "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": _ERLANG,

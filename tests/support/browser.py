@@ -18,6 +18,9 @@ PROGRAMS = ("chromium-headless-shell", "chromium", "google-chrome")
 QUIET = ("--disable-quic", "--disable-background-networking", "--disable-component-update")
 """Options that keep Chromium from calling the hosts of its maker."""
 
+NO_GPU = "--disable-gpu"
+"""Otherwise it imitates a graphics card, which takes a sixth of its time."""
+
 
 @asynccontextmanager
 async def chromium() -> AsyncIterator[Browser]:
@@ -26,7 +29,7 @@ async def chromium() -> AsyncIterator[Browser]:
     if path is None:
         pytest.skip("needs Chromium")
     async with async_playwright() as playwright:
-        browser = await playwright.chromium.launch(executable_path=path, args=QUIET)
+        browser = await playwright.chromium.launch(executable_path=path, args=[*QUIET, NO_GPU])
         try:
             yield browser
         finally:

@@ -11,6 +11,7 @@ from deploy.portal.app import Portal
 from deploy.portal.sign_in import MEMBER, TOKEN, SignIn
 from shared.kernel.actor import Role
 from tests.support.case_office import CaseOffice
+from tests.support.documented import document_of
 from tests.support.postgres import ZONE
 from tests.support.suite import token
 
@@ -49,6 +50,8 @@ async def pages_of(office: CaseOffice) -> AsyncIterator[CasePages]:
         sign_in = SignIn(
             api, api, provider="", client_id="x", audience="x", url=url, roles_claim="roles"
         )
-        portal = Starlette(routes=Portal(api, lambda: [app.openapi()], ZONE, url, sign_in).routes())
+        portal = Starlette(
+            routes=Portal(api, lambda: [document_of(app)], ZONE, url, sign_in).routes()
+        )
         async with httpx.AsyncClient(transport=httpx.ASGITransport(portal), base_url=url) as http:
             yield CasePages(office, http)

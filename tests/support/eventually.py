@@ -7,6 +7,9 @@ from typing import TypeVar
 T = TypeVar("T")
 
 POLL_SECONDS = 0.02
+SHARE_OF_THE_WAIT = 0.05
+"""A long wait polls less often, so that the processor is left to what it waits for."""
+
 LONGEST_POLL_SECONDS = 1.0
 
 
@@ -21,6 +24,6 @@ async def eventually(probe: Callable[[], Awaitable[T]], *, within: float = 60) -
         before = time()
         if answer := await probe():
             return answer
-        await asyncio.sleep(POLL_SECONDS)
+        await asyncio.sleep(POLL_SECONDS + min(waited * SHARE_OF_THE_WAIT, 0.5))
         waited += min(time() - before, LONGEST_POLL_SECONDS)
     raise AssertionError(f"condition not met within {within} s; last result: {answer!r}")

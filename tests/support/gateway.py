@@ -7,8 +7,8 @@ from contextlib import asynccontextmanager
 from pathlib import Path
 
 from tests.support.eventually import eventually
+from tests.support.ports import free_port
 from tests.support.tools import find_tool
-from tests.support.topologies import free_port
 
 CONFIGURATION = Path(__file__).parents[2] / "deploy/gateway/nginx.conf"
 

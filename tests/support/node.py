@@ -2,11 +2,12 @@
 
 import shutil
 import subprocess
-from pathlib import Path
 
 import pytest
 
-FOLDER = Path(__file__).parents[2] / ".cache" / "node"
+from tests.support.downloads import CACHE, alone_in
+
+FOLDER = CACHE / "node"
 INSTALL = ("--ignore-scripts", "--no-audit", "--no-fund")
 SECONDS = 180
 
@@ -17,10 +18,10 @@ def node_with(*packages: str) -> str:
     if node is None or npm is None:
         pytest.skip("needs node and npm")
     installed = FOLDER / "installed"
-    known = installed.read_text().split() if installed.exists() else []
-    if missing := [package for package in packages if package not in known]:
-        FOLDER.mkdir(parents=True, exist_ok=True)
-        command = [npm, "install", "--prefix", str(FOLDER), *INSTALL, *missing]
-        subprocess.run(command, capture_output=True, timeout=SECONDS, check=True)
-        installed.write_text("\n".join([*known, *missing]))
+    with alone_in(FOLDER):
+        known = installed.read_text().split() if installed.exists() else []
+        if missing := [package for package in packages if package not in known]:
+            command = [npm, "install", "--prefix", str(FOLDER), *INSTALL, *missing]
+            subprocess.run(command, capture_output=True, timeout=SECONDS, check=True)
+            installed.write_text("\n".join([*known, *missing]))
     return node

@@ -56,15 +56,19 @@ class TestPostgres:
 
         Returns the new database's URL.
         """
-        original = f"template_{template}"
-        if original not in self._templates:
-            self.server.create_database(original, owner="tester")
-            fill(self.url(original))
-            self._templates.add(original)
+        original = self.template(f"template_{template}", "tester", fill)
         name = f"{template}_{next(self._numbers)}"
         self.server.create_database(name, owner="tester", template=original)
         self._in_use.append(name)
         return self.url(name)
+
+    def template(self, name: str, owner: str, fill: Callable[[str], None]) -> str:
+        """The database ``name`` of the role ``owner``, which ``fill(url)`` fills at its first use. Returns the name."""
+        if name not in self._templates:
+            self.server.create_database(name, owner=owner)
+            fill(self.server.url(name, owner))
+            self._templates.add(name)
+        return name
 
     @contextmanager
     def giving_back(self) -> Iterator[None]:

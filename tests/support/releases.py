@@ -31,7 +31,7 @@ def release_of(revision: str, folder: Path) -> Path:
         ["git", "archive", revision, *FLOORS], cwd=ROOT, capture_output=True, check=False
     )
     if archive.returncode != 0:
-        pytest.skip(f"this clone has no commit {revision}")
+        pytest.skip("this clone has no released commit")
     subprocess.run(["tar", "-x"], cwd=folder, input=archive.stdout, check=True)
     return folder
 

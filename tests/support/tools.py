@@ -5,9 +5,10 @@ import shutil
 import subprocess
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from pathlib import Path
 
-FOLDER = Path(".cache/tools")
+from tests.support.downloads import CACHE, alone_in
+
+FOLDER = CACHE / "tools"
 PACKAGES = {
     "nginx": ("nginx",),
     "wrk": ("wrk", "libluajit-5.1-2"),
@@ -35,21 +36,21 @@ def find_tool(name: str) -> Tool:
     found = shutil.which(name, path=f"{search}:/usr/sbin:/usr/local/sbin")
     if found is not None:
         return Tool(found, {"PATH": search})
-    if (unpacked := _unpacked(name)) is None:
-        _unpack(PACKAGES[name])
-        unpacked = _unpacked(name)
+    with alone_in(FOLDER):
+        if (unpacked := _unpacked(name)) is None:
+            _unpack(PACKAGES[name])
+            unpacked = _unpacked(name)
     if unpacked is not None:
-        libraries = ":".join(str(path) for path in FOLDER.resolve().glob("usr/lib/*-linux-*"))
+        libraries = ":".join(str(path) for path in FOLDER.glob("usr/lib/*-linux-*"))
         return Tool(unpacked, {"PATH": search, "LD_LIBRARY_PATH": libraries})
     raise ToolMissing(name)
 
 
 def _unpacked(name: str) -> str | None:
-    return shutil.which(name, path=f"{FOLDER.resolve()}/usr/bin:{FOLDER.resolve()}/usr/sbin")
+    return shutil.which(name, path=f"{FOLDER}/usr/bin:{FOLDER}/usr/sbin")
 
 
 def _unpack(packages: Sequence[str]) -> None:
-    FOLDER.mkdir(parents=True, exist_ok=True)
     try:
         subprocess.run(
             ["apt-get", "download", *packages], cwd=FOLDER, check=True, capture_output=True

@@ -2,14 +2,13 @@
 
 import asyncio
 import os
-import secrets
 import signal
-import socket
 import sys
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
-from contextlib import AsyncExitStack, asynccontextmanager, suppress
-from dataclasses import dataclass
+from contextlib import AsyncExitStack, asynccontextmanager
+from dataclasses import dataclass, replace
 from datetime import timedelta
+from functools import partial
 from pathlib import Path
 from types import MappingProxyType
 
@@ -17,6 +16,7 @@ import httpx
 from pydantic import SecretStr
 
 from deploy.clock import TestClock, Timed
+from deploy.declared import services as all_services
 from deploy.docker.databases import migrate
 from deploy.embedded.caller import Caller
 from deploy.embedded.suite import SERVICES, prepare, serving
@@ -29,6 +29,7 @@ from services.membership.service import membership
 from services.membership.settings import MembershipSettings
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
+from shared.db.migrations import upgrade
 from shared.db.work import Database
 from shared.kernel.actor import Role
 from shared.serve import server
@@ -36,7 +37,9 @@ from shared.service import Service
 from shared.settings import SuiteSettings
 from tests.architecture.source_code import ROOT
 from tests.support.broker import RabbitNode
+from tests.support.documented import document_of
 from tests.support.eventually import eventually
+from tests.support.ports import free_port
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.topology import fresh_topology
 
@@ -87,8 +90,9 @@ class _ByPath(httpx.AsyncBaseTransport):
 @asynccontextmanager
 async def embedded(postgres: TestPostgres) -> AsyncIterator[Suite]:
     """Run all services in one process until the block ends."""
-    await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
+    await asyncio.to_thread(_clone_databases, postgres)
     suite = await asyncio.to_thread(prepare, postgres.server, port=0, keys=None)
+    suite = replace(suite, document_of=document_of)
     async with serving(suite), suite.client() as http:
         operator = Caller(http, suite.issuer.token(sub="dev:operator", roles=[Role.OPERATOR]))
 
@@ -124,8 +128,9 @@ async def separate(
         for service in services:
             process = ServiceProcess(service, jwks_url, rabbit.url, settings=restored or {})
             processes[service.name] = process
-            await stack.enter_async_context(process)
+            stack.push_async_exit(process)
             ports |= dict.fromkeys(service.paths, process.port)
+        await asyncio.gather(*(process.start() for process in processes.values()))
         http = await stack.enter_async_context(
             httpx.AsyncClient(transport=_ByPath(ports), base_url="http://suite.test", timeout=60)
         )
@@ -172,6 +177,7 @@ class ServiceProcess:
             "GONGYUE_TEST_CLOCK": "true",
             "GONGYUE_REQUESTS_PER_MINUTE": "1000000",
             "MEMBERSHIP_DEVELOPMENT_SUBJECTS": "true",
+            "NOTIFICATIONS_LOG_KEYS": "00" * 32,
             "NOTIFICATIONS_WEBHOOK_PLAIN_HTTP": "true",
             "NOTIFICATIONS_WEBHOOK_PORTS": "[]",
             "NOTIFICATIONS_WEBHOOK_NETWORKS": '["127.0.0.0/8"]',
@@ -181,7 +187,7 @@ class ServiceProcess:
         self._process: asyncio.subprocess.Process | None = None
 
     async def __aenter__(self) -> "ServiceProcess":
-        await self._start()
+        await self.start()
         return self
 
     async def __aexit__(self, *_: object) -> None:
@@ -205,20 +211,26 @@ class ServiceProcess:
     async def restart(self) -> None:
         """Kill the process with SIGKILL and start a new one."""
         await self._end(signal.SIGKILL)
-        await self._start()
+        await self.start()
 
     async def replace(self, folder: Path) -> None:
         """Stop the process with SIGTERM, and start one with the code in ``folder``."""
         await self._end(signal.SIGTERM)
         self.folder = folder
-        await self._start()
+        await self.start()
 
     async def stop(self) -> int:
         """Stop the process with SIGTERM. Returns its exit status."""
         await self._end(signal.SIGTERM)
         return self._process.returncode or 0 if self._process else 0
 
-    async def _start(self) -> None:
+    async def start(self) -> None:
+        """Start the process, and wait until it is ready."""
+        await self.launch()
+        await eventually(self._is_ready, within=180)
+
+    async def launch(self) -> None:
+        """Only start the process."""
         with self._log.open("ab") as log:
             self._process = await asyncio.create_subprocess_exec(
                 sys.executable,
@@ -231,7 +243,6 @@ class ServiceProcess:
                 env=self._environment,
                 stderr=log,
             )
-        await eventually(self._is_ready, within=180)
 
     async def _is_ready(self) -> bool:
         async with httpx.AsyncClient(verify=False, trust_env=False) as http:
@@ -282,17 +293,17 @@ def declared_on(postgres: TestPostgres, rabbit: RabbitNode, jwks_url: str) -> li
     ]
 
 
+def _clone_databases(postgres: TestPostgres) -> None:
+    """Replace the databases of the services with empty ones. They are migrated once for all stories."""
+    postgres.server.drop_databases(SERVICES)
+    for service in all_services():
+        fill = partial(upgrade, migrations=service.migrations)
+        template = postgres.template(f"migrated_{service.name}", service.name, fill)
+        postgres.server.create_database(service.name, owner=service.name, template=template)
+
+
 def _create_databases(postgres: TestPostgres, services: Sequence[Service]) -> None:
     postgres.server.drop_databases(SERVICES)
     for service in services:
         postgres.server.create_database(service.name, owner=service.name)
         migrate(service, postgres.server.url().replace("+asyncpg", ""))
-
-
-def free_port() -> int:
-    """A free port on 127.0.0.1, below those that the system gives to outgoing connections meanwhile."""
-    while True:
-        port = secrets.choice(range(10_000, 30_000))
-        with socket.socket() as probe, suppress(OSError):
-            probe.bind(("127.0.0.1", port))
-            return port

@@ -16,8 +16,8 @@ from starlette.routing import Route
 
 from shared.serve import server
 from tests.support.eventually import eventually
+from tests.support.ports import free_port
 from tests.support.stranger import Stranger, node
-from tests.support.topologies import free_port
 
 
 def is_consistent(old: int, size: int, roots: tuple[bytes, bytes], proof: list[bytes]) -> bool:

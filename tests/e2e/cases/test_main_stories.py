@@ -1,11 +1,11 @@
 """Three complete cases, run with all services in one process and with separate processes over RabbitMQ."""
 
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
 from datetime import date
 from typing import Any
 
 import pytest
+import pytest_asyncio
 
 from deploy.embedded.association import CONDUCT, finding
 from deploy.embedded.caller import path_of
@@ -13,28 +13,27 @@ from shared.kernel.actor import Role
 from tests.support.association import Story, association, with_convention
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
-from tests.support.topologies import embedded, separate
+from tests.support.topologies import Suite, embedded, separate
 
 A, B, C, D = range(4)
-both_topologies = pytest.mark.parametrize(
-    "topology", ["embedded", pytest.param("separate", marks=[pytest.mark.rabbit, pytest.mark.soak])]
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+
+@pytest_asyncio.fixture(
+    loop_scope="module",
+    scope="module",
+    params=["embedded", pytest.param("separate", marks=[pytest.mark.rabbit, pytest.mark.soak])],
 )
-
-
-@asynccontextmanager
-async def in_topology(
-    name: str, postgres: TestPostgres, request: pytest.FixtureRequest
-) -> AsyncIterator[Story]:
-    """An association on a new suite in the topology ``name``: ``embedded`` or ``separate``."""
+async def suite(request: pytest.FixtureRequest, postgres: TestPostgres) -> AsyncIterator[Suite]:
+    """One suite in each topology for all three stories."""
     running = (
         embedded(postgres)
-        if name == "embedded"
+        if request.param == "embedded"
         else separate(postgres, request.getfixturevalue("rabbit"))
     )
     async with running as suite:
         await with_convention(suite)
-        async with association(suite) as story:
-            yield story
+        yield suite
 
 
 async def notices(story: Story, place: int, count: int) -> list[dict[str, Any]]:
@@ -50,12 +49,9 @@ async def notices(story: Story, place: int, count: int) -> list[dict[str, Any]]:
     return found
 
 
-@both_topologies
-async def test_a_dispute_is_settled_in_mediation(
-    topology: str, postgres: TestPostgres, request: pytest.FixtureRequest
-) -> None:
+async def test_a_dispute_is_settled_in_mediation(suite: Suite) -> None:
     """Art. 21."""
-    async with in_topology(topology, postgres, request) as story:
+    async with association(suite) as story:
         first, second = story.mediator(1), story.mediator(2)
         dispute = await story.dispute(A, B)
         path = path_of(dispute)
@@ -89,12 +85,9 @@ async def test_a_dispute_is_settled_in_mediation(
         assert {d["status"] for d in dispute["deadlines"]} == {"met"}
 
 
-@both_topologies
-async def test_two_reports_lead_to_one_case_and_an_internal_circular(
-    topology: str, postgres: TestPostgres, request: pytest.FixtureRequest
-) -> None:
+async def test_two_reports_lead_to_one_case_and_an_internal_circular(suite: Suite) -> None:
     """Art. 22, 23."""
-    async with in_topology(topology, postgres, request) as story:
+    async with association(suite) as story:
         reports = [await story.report(place, C) for place in (A, B)]
         officers = [story.officer(number) for number in range(4)]
         opened = await story.do(
@@ -143,12 +136,11 @@ async def test_two_reports_lead_to_one_case_and_an_internal_circular(
             assert (await story.unit(place).get(path_of(report)))["status"] == "answered"
 
 
-@both_topologies
 async def test_a_cancellation_ends_a_membership_unless_the_unit_has_already_left(
-    topology: str, postgres: TestPostgres, request: pytest.FixtureRequest
+    suite: Suite,
 ) -> None:
     """Art. 23, 28."""
-    async with in_topology(topology, postgres, request) as story:
+    async with association(suite) as story:
         officer, registrar = story.officer(3), story.holder(Role.REGISTRAR)
         for place, outcome, ending in ((C, "ended", "cancelled"), (D, "moot", "withdrawn")):
             unit = story.units[place]

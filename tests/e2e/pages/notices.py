@@ -6,8 +6,8 @@ from collections.abc import Awaitable, Callable, Mapping
 from urllib.parse import urljoin
 
 from tests.e2e.pages.visitor import Visitor
+from tests.support.ports import free_port
 from tests.support.receiving import confirming, receiving
-from tests.support.topologies import free_port
 
 A_CIRCULAR: Mapping[str, str | bool] = {
     "category": "Policy",

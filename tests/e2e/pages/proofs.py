@@ -1,7 +1,6 @@
 """Proofs of the public log, as people get and check them."""
 
 import shlex
-from collections.abc import Awaitable, Callable
 from pathlib import Path
 
 from typer.testing import CliRunner
@@ -10,6 +9,7 @@ from deploy.cli import app
 from tests.e2e.pages.cases import file_a_dispute
 from tests.e2e.pages.notices import A_CIRCULAR
 from tests.e2e.pages.visitor import Visitor
+from tests.support.postgres import TestPostgres, connected
 
 PROOF, ORIGINAL = "Download the proof", "Download the original"
 
@@ -22,9 +22,13 @@ async def save(they: Visitor, link: str, folder: Path) -> None:
     await file.save_as(folder / file.suggested_filename)
 
 
-async def check_what_was_recorded(
-    they: Visitor, folder: Path, sign_checkpoint: Callable[[], Awaitable[None]]
-) -> None:
+async def sign_checkpoint(postgres: TestPostgres) -> None:
+    """Let the next checkpoint of the public log be due. Otherwise it takes a minute."""
+    async with connected(postgres.server.url("notifications", "notifications")) as connection:
+        await connection.execute("UPDATE log_state SET signed_at = '-infinity'")
+
+
+async def check_what_was_recorded(they: Visitor, folder: Path, postgres: TestPostgres) -> None:
     """A member checks a notice and a step in a dispute with the command that the page names. Then the original is changed."""
     await file_a_dispute(they, 2, "日志。")
     dispute = they.path
@@ -35,7 +39,7 @@ async def check_what_was_recorded(
     await they.become("member-a")
     await they.open("/inbox")
     await they.sees("关于日志的通知")
-    await sign_checkpoint()
+    await sign_checkpoint(postgres)
     await they.follow("关于日志的通知")
     await they.sees(PROOF)
     await save(they, PROOF, folder)

@@ -10,13 +10,12 @@ from deploy.embedded.caller import Caller
 from deploy.embedded.member_list import invented_member_list
 from shared.kernel.actor import Role
 from tests.e2e.pages.members import issue_a_certificate, name_of
+from tests.e2e.pages.proofs import sign_checkpoint
 from tests.e2e.pages.visitor import Visitor, visiting
 from tests.support.browser import chromium
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
 from tests.support.topologies import Suite, embedded
-
-CHECKPOINT_SECONDS = 120
 
 
 async def enter_members(suite: Suite) -> None:
@@ -33,15 +32,16 @@ async def enter_members(suite: Suite) -> None:
     await eventually(is_done)
 
 
-async def code_on(they: Visitor) -> str:
+async def code_on(they: Visitor, postgres: TestPostgres) -> str:
     """What the code on the certificate says, as soon as the log has a checkpoint with it."""
     code = they.page.get_by_role("link", name="Scan the code")
 
     async def is_in_log() -> bool:
+        await sign_checkpoint(postgres)
         await they.page.reload()
         return await code.count() == 1
 
-    await eventually(is_in_log, within=CHECKPOINT_SECONDS)
+    await eventually(is_in_log)
     return await code.get_attribute("href") or ""
 
 
@@ -65,7 +65,7 @@ async def test_anybody_can_check_a_printed_certificate(postgres: TestPostgres) -
         await enter_members(suite)
         await issue_a_certificate(they)
         await they.sees("Open this page again")
-        url = await code_on(they)
+        url = await code_on(they, postgres)
         paper = await they.page.pdf(prefer_css_page_size=True)
         assert paper.count(b"/MediaBox") == 1, "it fits on one page"
 

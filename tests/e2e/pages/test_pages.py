@@ -7,7 +7,6 @@ import pytest
 import pytest_asyncio
 from axe_playwright_python.async_playwright import Axe
 from playwright.async_api import Browser, Page
-from sqlalchemy import text
 
 from deploy.embedded.caller import Caller
 from deploy.embedded.member_list import invented_member_list
@@ -24,7 +23,7 @@ from tests.support.eventually import eventually
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.topologies import Suite, embedded
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.timeout(900)]
 
 MEMBERS = 6
 
@@ -115,11 +114,9 @@ OTHERWISE = {
 """The operations that are no button on the pages, and why."""
 
 
-@pytest.mark.timeout(900)
-async def test_people_do_everything_by_clicks(
-    browser: Browser, suite: Suite, postgres: TestPostgres
-) -> None:
-    """The main job, then all other acts. The API has no further operations for people."""
+@pytest_asyncio.fixture(loop_scope="module", scope="module", autouse=True)
+async def acts(browser: Browser, suite: Suite, postgres: TestPostgres) -> set[str]:
+    """What people have done by clicks: the main job, then all other acts. Each test needs the data that this leaves."""
     url = postgres.server.url("notifications", "notifications")
     database = Database(url, zone=ZONE)
 
@@ -132,9 +129,14 @@ async def test_people_do_everything_by_clicks(
         await other_acts(they)
         await notices.handle_stuck_events(they, insert_dead_event)
     await database.close()
+    return they.acts
+
+
+async def test_people_do_everything_by_clicks(suite: Suite, acts: set[str]) -> None:
+    """The API has no further operations for people."""
     documents = [(await suite.http.get(f"/openapi/{name}.json")).json() for name in SERVICES]
     calls = Calls(documents)
-    done = [calls.find(*act.split(" ", 1)) for act in they.acts]
+    done = [calls.find(*act.split(" ", 1)) for act in acts]
     missing = {
         operation.template
         for _, operation in calls.operations
@@ -146,15 +148,8 @@ async def test_people_do_everything_by_clicks(
 async def test_people_check_later_what_was_recorded(
     browser: Browser, suite: Suite, postgres: TestPostgres, tmp_path: Path
 ) -> None:
-    database = Database(postgres.server.url("notifications", "notifications"), zone=ZONE)
-
-    async def sign_checkpoint() -> None:
-        async with database.begin() as work:
-            await work.run(text("UPDATE log_state SET signed_at = '-infinity'"))
-
     async with visiting(browser, suite, Visitor) as they:
-        await proofs.check_what_was_recorded(they, tmp_path, sign_checkpoint)
-    await database.close()
+        await proofs.check_what_was_recorded(they, tmp_path, postgres)
 
 
 async def test_people_choose_among_units_with_similar_names(browser: Browser, suite: Suite) -> None:
@@ -193,7 +188,6 @@ async def faults_of(page: Page, url: str) -> list[str]:
     return faults + [f"{url}: {v['id']}: {v['nodes'][0]['html']}" for v in found]
 
 
-@pytest.mark.timeout(900)
 async def test_every_page_is_accessible_and_fits(browser: Browser, suite: Suite) -> None:
     """Each page and the first item of each list, in both languages, as the first visitor who may see it.
 

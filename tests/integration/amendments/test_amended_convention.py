@@ -17,6 +17,7 @@ from deploy.portal.sign_in import MEMBER, TOKEN, SignIn
 from shared.contracts.amendments import ConventionDescribed
 from tests.support import proposal_requests as ballots
 from tests.support.case_stages import REPORTED, RESULT, SAID, an_inspection, decided, do, officer
+from tests.support.documented import document_of
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.suite import code_of
 from tests.support.world import Who, World, peopled_world
@@ -42,7 +43,7 @@ async def read(world: World) -> AsyncIterator[Read]:
     sign_in = SignIn(
         api, api, provider="", client_id="x", audience="x", url="http://x", roles_claim="roles"
     )
-    documents = [world.apps[name].openapi() for name in ("cases", "amendments")]
+    documents = [document_of(world.apps[name]) for name in ("cases", "amendments")]
 
     async def words(path: str, who: Who = Who.FULL, *, as_html: bool = False) -> str:
         portal = Portal(api, lambda: documents, ZONE, "http://x", sign_in)  # keeps no older text

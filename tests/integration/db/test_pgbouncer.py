@@ -14,9 +14,9 @@ from shared.db.wakeups import Topic
 from shared.db.work import Database
 from tests.support.eventually import eventually
 from tests.support.gateway import accepts
+from tests.support.ports import free_port
 from tests.support.postgres import ZONE
 from tests.support.tools import ToolMissing, find_tool
-from tests.support.topologies import free_port
 
 CONFIGURATION = """
 [databases]

@@ -20,9 +20,10 @@ from shared.service import ALL_PARTS, Part
 from tests.support.broker import RabbitNode
 from tests.support.eventually import eventually
 from tests.support.office import migrated
+from tests.support.ports import free_port
 from tests.support.postgres import TestPostgres
 from tests.support.suite import RunningApp, running
-from tests.support.topologies import SERVICES, free_port
+from tests.support.topologies import SERVICES
 from tests.support.topology import fresh_topology
 
 pytestmark = pytest.mark.rabbit

@@ -26,9 +26,10 @@ from tests.support.endpoints import many_endpoints
 from tests.support.events import an_event
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
+from tests.support.ports import free_port
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.suite import running
-from tests.support.topologies import ISSUER, free_port, served_keys
+from tests.support.topologies import ISSUER, served_keys
 from tests.support.topology import fresh_topology
 
 OLD, NEW = "1a" * 32, "2b" * 32

@@ -20,8 +20,8 @@ from deploy import verify
 from deploy.embedded.provider import PEOPLE
 from deploy.embedded.suite import stored
 from tests.integration.deploy.test_up import execute
+from tests.support.ports import free_port
 from tests.support.reader import main_of
-from tests.support.topologies import free_port
 
 pytestmark = pytest.mark.timeout(600)
 

@@ -19,8 +19,8 @@ from deploy.oversight import open_report, read_key
 from shared.db.migrations import upgrade
 from shared.kernel.actor import Role
 from shared.settings import OWN_ISSUER
+from tests.support.ports import free_port
 from tests.support.postgres import connected
-from tests.support.topologies import free_port
 
 PATIENCE_SECONDS = 60
 GONGYUE = ("-m", "deploy.cli")

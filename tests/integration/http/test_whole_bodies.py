@@ -1,6 +1,5 @@
 """Every body reaches the services whole, whatever else the request says."""
 
-import logging
 import re
 
 import pytest
@@ -8,9 +7,9 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.types import Receive, Scope, Send
 
-from shared import logs
 from tests.integration.http.sockets import Listening, as_bytes, listening, read_answer
 from tests.support.gateway import running_gateway
+from tests.support.real_log import log_to_stderr
 from tests.support.world import Who, World
 
 pytestmark = pytest.mark.asyncio(loop_scope="session")
@@ -88,16 +87,10 @@ async def test_every_route_gets_the_body_that_javas_client_sends(world: World) -
 
 
 async def test_the_log_does_not_mention_such_requests(capfd: pytest.CaptureFixture[str]) -> None:
-    root = logging.getLogger()
-    before, level = root.handlers[:], root.level
-    logs.configure(json=False)
-    try:
+    with log_to_stderr():
         async with listening(echo) as server:
             await server.send(as_bytes("POST", "/", JAVA, b"abcd"))
             await server.send(b"no HTTP\r\n\r\n")
-    finally:
-        root.handlers[:] = before
-        root.setLevel(level)
     log = capfd.readouterr().err
     assert "Invalid HTTP request" in log
     assert "pgrade" not in log

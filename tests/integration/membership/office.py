@@ -24,6 +24,7 @@ from shared.kernel.ids import new_id
 from shared.kernel.terms import civil_day
 from shared.messaging.bus import Bus
 from shared.service import Service
+from tests.support.documented import document_of
 from tests.support.eventually import eventually
 from tests.support.office import ServiceOffice
 from tests.support.postgres import ZONE
@@ -238,7 +239,7 @@ class Office(ServiceOffice):
         sign_in = SignIn(
             api, api, provider="", client_id="x", audience="x", url=url, roles_claim="roles"
         )
-        pages = Portal(api, lambda: [self.app.app.openapi()], ZONE, url, sign_in)
+        pages = Portal(api, lambda: [document_of(self.app.app)], ZONE, url, sign_in)
         transport = httpx.ASGITransport(app=Starlette(routes=pages.routes()))
         cookies = {TOKEN: token(sub, *roles)}
         async with httpx.AsyncClient(transport=transport, base_url=url, cookies=cookies) as person:

@@ -7,6 +7,7 @@ import httpx
 
 from deploy.embedded.caller import path_of
 from tests.integration.membership.office import DAY, Office, Unit
+from tests.support.documented import document_of
 
 REASONS = re.compile(
     r"withdr[ae]w|withdrawal|cancel|merg|dissol|annul|reinstat|readmi|moot|expel|\bcas_",
@@ -76,7 +77,7 @@ async def test_public_answers_never_say_why_a_unit_ceased(office: Office) -> Non
     async for template, answer in public_answers(office, units):
         seen.add(template)
         assert not REASONS.search(answer.text), f"{template}: {REASONS.findall(answer.text)}"
-    document = office.app.app.openapi()
+    document = document_of(office.app.app)
     public = {
         path
         for path, operations in document["paths"].items()

@@ -25,9 +25,9 @@ from shared.service import Service
 from tests.integration.notifications.conftest import Office
 from tests.support.announcements import announced
 from tests.support.parts import hear
+from tests.support.ports import free_port
 from tests.support.public_log import ORIGIN, deliver, office_with_log, publish, stranger
 from tests.support.stranger import Rewritten
-from tests.support.topologies import free_port
 from tests.support.witness import Witness, witnessing
 
 _AT = datetime(2026, 12, 1, tzinfo=UTC)

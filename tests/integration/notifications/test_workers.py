@@ -1,11 +1,10 @@
 """A service with several processes on one port."""
 
+import asyncio
 import os
 import signal
-import subprocess
-import sys
 from collections.abc import Iterator
-from contextlib import AsyncExitStack, contextmanager
+from contextlib import AsyncExitStack, ExitStack, contextmanager
 from pathlib import Path
 
 import httpx
@@ -23,19 +22,8 @@ from tests.support.suite import ISSUER
 from tests.support.topologies import ServiceProcess, served_keys
 
 NOWHERE = "http://127.0.0.1:9/"
-BURNING = "import os\nparent = os.getppid()\nwhile os.getppid() == parent: pass"
-
-
-@contextmanager
-def busy_machine() -> Iterator[None]:
-    """Burn the time of the processors until the block ends."""
-    burners = [subprocess.Popen([sys.executable, "-c", BURNING]) for _ in range(4)]
-    try:
-        yield
-    finally:
-        for burner in burners:
-            burner.kill()
-            burner.wait()
+SLOW_SECONDS = 6
+"""Longer than uvicorn waits for a worker by default."""
 
 
 @contextmanager
@@ -70,7 +58,7 @@ async def test_two_workers_answer_on_one_port_and_accept_the_same_cursors(servic
         assert await process.stop() == 0
 
 
-async def test_four_workers_start_on_a_busy_machine_and_the_log_says_when_one_is_replaced(
+async def test_four_workers_that_start_slowly_are_kept_and_the_log_says_when_one_is_replaced(
     service: Service, tmp_path: Path
 ) -> None:
     log = tmp_path / "log"
@@ -84,14 +72,21 @@ async def test_four_workers_start_on_a_busy_machine_and_the_log_says_when_one_is
     async def has_successor() -> bool:
         return await ready() == 5
 
+    async def all_exist() -> bool:
+        return len(process.workers) == 4
+
+    arguments = ("--parts=api", "--workers=4")
+    process = ServiceProcess(service, NOWHERE, "amqp://unused.invalid", *arguments, log=log)
     async with AsyncExitStack() as stack:
-        with busy_machine():
-            process = await stack.enter_async_context(
-                ServiceProcess(
-                    service, NOWHERE, "amqp://unused.invalid", "--parts=api", "--workers=4", log=log
-                )
-            )
-            await eventually(all_ready, within=180)
+        stack.push_async_exit(process)
+        await process.launch()
+        await eventually(all_exist, within=180)
+        with ExitStack() as busy_machine:
+            for worker in process.workers:
+                busy_machine.enter_context(paused(worker))
+            assert await ready() == 0
+            await asyncio.sleep(SLOW_SECONDS)
+        await eventually(all_ready, within=180)
         assert f"Uvicorn running on http://127.0.0.1:{process.port}" in log.read_text()
         assert "died" not in log.read_text()
         first = process.workers[0]
@@ -151,6 +146,7 @@ async def test_workers_count_together_and_no_counter_goes_down_when_one_is_repla
                 if name == "http_request_seconds_count" and "/v1/" in dict(labels)["route"]
             }
             assert sent == {"200": 20 * round, "401": 20 * round}
+            # uvicorn asks the workers whether they live as soon as they go on. If one dies before its answer, it waits long.
+            await asyncio.sleep(0.2)
             os.kill(process.workers[0], signal.SIGKILL)
-            # uvicorn waits for this long if it has just asked the worker whether it lives
             await eventually(has_two_workers, within=SILENT_SECONDS + 60)

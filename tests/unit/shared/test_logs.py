@@ -1,20 +1,16 @@
 """What is logged of exceptions."""
 
-import logging
-
 import pytest
 
 from shared import logs
+from tests.support.real_log import log_to_stderr
 
 
 def test_an_outage_is_logged_in_one_line_and_a_defect_with_its_traceback(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
-    root = logging.getLogger()
-    before, level = root.handlers[:], root.level
-    logs.configure(json=False)
     log = logs.get_logger("test")
-    try:
+    with log_to_stderr():
         for fault in (ConnectionRefusedError("no database"), KeyError("defect")):
             try:
                 raise fault
@@ -24,9 +20,6 @@ def test_an_outage_is_logged_in_one_line_and_a_defect_with_its_traceback(
             except KeyError:
                 log.exception("timer_failed")
                 defect = capsys.readouterr().err
-    finally:
-        root.handlers[:] = before
-        root.setLevel(level)
     assert len(outage.splitlines()) == 1
     assert "fault=ConnectionRefusedError" in outage
     assert "Traceback" in defect

@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 from sqlalchemy import text
 
+from tests.support.documented import document_of
 from tests.support.oversight_requests import OVERSIGHT_REQUESTS, PATH
 from tests.support.postgres import TestPostgres
 from tests.support.world import Who, World, peopled_world
@@ -17,7 +18,7 @@ TABLES = text("SELECT tablename FROM pg_tables WHERE schemaname = 'public' ORDER
 
 async def all_responses(world: World) -> Mapping[tuple[str, Who], Any]:
     """The responses of all lists and counts of the service for each caller, including the pages for operators."""
-    paths = world.apps["cases"].openapi()["paths"]
+    paths = document_of(world.apps["cases"])["paths"]
     listing = [
         path for path, operations in paths.items() if "get" in operations and "{" not in path
     ]

@@ -9,6 +9,7 @@ from starlette.applications import Starlette
 from deploy.oversight import seal_answer
 from deploy.portal.app import Portal
 from shared.kernel.actor import Role
+from tests.support.documented import document_of
 from tests.support.oversight_requests import PATH
 from tests.support.postgres import ZONE
 from tests.support.suite import RunningApp
@@ -21,7 +22,7 @@ async def test_a_reporter_reads_the_answers_of_the_authority(
         transport=httpx.ASGITransport(app.app), base_url="http://x"
     ) as api:
         pages = Starlette(
-            routes=Portal(api, lambda: [app.app.openapi()], ZONE, "http://x").routes()
+            routes=Portal(api, lambda: [document_of(app.app)], ZONE, "http://x").routes()
         )
         async with httpx.AsyncClient(
             transport=httpx.ASGITransport(pages), base_url="http://x"

@@ -15,7 +15,7 @@ from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivering.owners import owners_of
 from tests.support.eventually import eventually
 from tests.support.node import FOLDER, node_with
-from tests.support.topologies import free_port
+from tests.support.ports import free_port
 
 SOURCES = Path(docs.__file__).parent / "pages"
 

@@ -28,6 +28,7 @@ from tests.integration.notifications.delivering.conftest import settings_of
 from tests.integration.notifications.delivering.owners import Owners, path_of
 from tests.integration.notifications.delivering.test_secrets import tables_with_plaintext
 from tests.integration.notifications.outbound.certificates import Authority, authority
+from tests.support.documented import document_of
 from tests.support.groups import TOKEN, Group
 from tests.support.postgres import ZONE
 from tests.support.receiving import receiving
@@ -234,7 +235,7 @@ async def test_a_representative_adds_a_robot_on_the_pages(
     sign_in = SignIn(
         api, api, provider="", client_id="x", audience="x", url="http://x", roles_claim="roles"
     )
-    pages = Portal(api, lambda: [office.app.app.openapi()], ZONE, "http://x", sign_in)
+    pages = Portal(api, lambda: [document_of(office.app.app)], ZONE, "http://x", sign_in)
     cookies = {TOKEN_COOKIE: token(f"rep of {unit}"), MEMBER: unit}
     transport = httpx.ASGITransport(app=Starlette(routes=pages.routes()))
     async with (
