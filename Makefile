@@ -9,11 +9,15 @@ BIN := .venv/bin
 PYTHON := $(BIN)/python
 INSTALLED := .venv/.installed
 compose = docker compose
+workers = auto
 step = @printf '%s\n' '── $(1)'
 
 .PHONY: help
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+
+# Images often forbid Python to keep compiled code. Each process that a test starts would compile everything again.
+unexport PYTHONDONTWRITEBYTECODE
 
 ## Running ---------------------------------------------------------------------------------------
 
@@ -40,13 +44,18 @@ up: $(INSTALLED) ## serve the suite here until Ctrl-C (data in .gongyue)
 ## Checking --------------------------------------------------------------------------------------
 
 .PHONY: check
-check: lint types imports test ## everything that must hold before a commit is accepted
+check: lint rules types imports test ## everything that must hold before a commit is accepted
 
 .PHONY: lint
 lint: $(INSTALLED) ## ruff: rules and format
 	$(call step,lint)
 	@$(BIN)/ruff check --quiet .
 	@$(BIN)/ruff format --check --quiet .
+
+.PHONY: rules
+rules: $(INSTALLED) ## the tests of the domain, which need no server
+	$(call step,rules)
+	@report=$$($(PYTHON) -m pytest --quiet tests/unit/*/domain 2>&1) || { printf '%s\n' "$$report"; exit 1; }
 
 .PHONY: types
 types: $(INSTALLED) ## mypy --strict
@@ -59,9 +68,9 @@ imports: $(INSTALLED) ## who may import whom
 	@report=$$($(BIN)/lint-imports --no-logo 2>&1) || { printf '%s\n' "$$report"; exit 1; }
 
 .PHONY: test
-test: rabbitmq ## all tiers of the tests; `make test only=tests/unit` for some
+test: rabbitmq ## all tiers of the tests; `make test only=tests/unit workers=1` for some
 	$(call step,tests)
-	@$(PYTHON) -m pytest --quiet -n 2 --max-worker-restart 1 --dist loadfile --no-loadscope-reorder -m 'not soak' $(only)
+	@$(PYTHON) -m pytest --quiet -n $(workers) --max-worker-restart 1 --dist loadfile --no-loadscope-reorder -m 'not soak' $(only)
 
 .PHONY: soak
 soak: rabbitmq ## the long runs

@@ -1,7 +1,6 @@
 """Servers of the whole run, and what every tier needs."""
 
 import asyncio
-from collections import Counter
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 
 import pytest
@@ -12,8 +11,6 @@ from tests.support.broker import RabbitNode
 from tests.support.postgres import ZONE, TestPostgres
 
 logs.configure(json=False, level="WARNING")
-LONG_RUN = 60
-"""Seconds of a run after which it says what took them."""
 
 
 @pytest.fixture(scope="session")
@@ -70,16 +67,3 @@ def breakable_rabbit(second_node: RabbitNode) -> RabbitNode:
         second_node.stop()
     second_node.start()
     return second_node
-
-
-def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
-    """Print the ten slowest files."""
-    seconds: Counter[str] = Counter()
-    for reports in terminalreporter.stats.values():
-        for report in reports:
-            if isinstance(report, pytest.TestReport):
-                seconds[report.nodeid.partition("::")[0]] += report.duration
-    if seconds.total() > LONG_RUN:
-        terminalreporter.section("slowest files")
-        for file, taken in seconds.most_common(10):
-            terminalreporter.write_line(f"{taken:6.0f} s  {file}")

@@ -1,0 +1,62 @@
+"""The test run itself: its workers, what it may skip, and what it reads."""
+
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests.architecture.source_code import ROOT, sources
+from tests.support.run import workers_for
+
+GIB = 1024**3
+TESTS = """
+import pytest
+from tests.support.data import real_convention
+def test_listed(): real_convention()
+def test_other(): pytest.skip("needs Chromium")
+@pytest.mark.skipif(True, reason="later")
+def test_marked(): pass
+def test_wrong(): assert 1 == 2
+"""
+
+
+@pytest.mark.parametrize(
+    ("cores", "memory", "workers"), [(1, 1, 1), (2, 16, 3), (16, 64, 24), (16, 8, 4)]
+)
+def test_workers_grow_with_cores_as_far_as_memory_allows(
+    cores: int, memory: int, workers: int
+) -> None:
+    assert workers_for(cores, memory * GIB) == workers
+
+
+@pytest.mark.parametrize(
+    ("environment", "result"),
+    [({}, "1 failed, 3 skipped"), ({"CI": "true"}, "2 failed, 1 skipped, 1 error")],
+)
+def test_only_listed_skips_pass_in_ci_and_a_failure_is_named_at_once(
+    tmp_path: Path, environment: dict[str, str], result: str
+) -> None:
+    (tmp_path / "test_some.py").write_text(TESTS)
+    done = subprocess.run(
+        [sys.executable, "-m", "pytest", "--quiet", "-p", "tests.support.run"],
+        cwd=tmp_path,
+        env={"PYTHONPATH": str(ROOT), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1", **environment},
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert result in done.stdout.splitlines()[-1]
+    assert done.stdout.index("FAILED test_some.py::test_wrong") < done.stdout.index("FAILURES")
+
+
+def test_no_path_leads_out_of_the_project() -> None:
+    outside = []
+    for file in sources("deploy", "services", "shared", "tests"):
+        text, depth = file.read_text("utf-8"), len(file.relative_to(ROOT).parents)
+        ups = re.findall(r"__file__\)\.parents\[(\d)\](\.parent\b| / \"\.\.)?", text)
+        leaves = any(int(up) + bool(more) >= depth for up, more in ups)
+        if leaves or re.search(r"Path\(\"\.\.|ROOT\.parent\b", text):
+            outside.append(file)
+    assert outside == []
