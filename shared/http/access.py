@@ -1,12 +1,14 @@
-"""Access control. Every route declares who may call it."""
+"""Access control. Every route has a dependency that says who may call it."""
 
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from itertools import product
-from typing import Any
+from typing import Annotated, Any
 
-from fastapi import Request
+from fastapi import Depends, Request
 
+from shared.http.dependencies import CurrentReading
 from shared.http.problems import InvalidRequest, SignInRequired
 from shared.kernel.actor import Actor, Former, Role, Scope, Subject
 from shared.kernel.errors import Forbidden, NotFound, Refusal
@@ -33,6 +35,11 @@ def member_parameter(access: "Access") -> dict[str, Any]:
 
 RepresentedNow = Callable[[Subject, Scope, Former, str | None], Awaitable[Sequence[str]]]
 """``Represented`` with the database connection of the current request."""
+
+
+async def mandates_in_session(request: Request, reading: CurrentReading) -> RepresentedNow:
+    """Looks up mandates in the session of the request, so that a change and its check are one transaction."""
+    return partial(request.app.state.service.represented, reading)
 
 
 class NoMandate(Forbidden):
@@ -63,7 +70,7 @@ ACCESS_REFUSALS = (NoMandate, RoleMissing, MemberNotNamed)
 
 @dataclass(frozen=True, slots=True)
 class Access:
-    """Who may call a route. A caller needs to meet only one of the conditions.
+    """Who may call a route: ``dependencies=[Depends(rule)]``. A caller needs to meet only one of the conditions.
 
     - ``public``: everyone. With ``scope``, representatives are recognised, because they see more.
     - ``signed_in``: all signed-in callers.
@@ -87,6 +94,12 @@ class Access:
     former: bool = False
     earlier: bool = False
     seen_by: "Access | None" = None
+
+    async def __call__(
+        self, request: Request, represented: Annotated[RepresentedNow, Depends(mandates_in_session)]
+    ) -> None:
+        """Refuse the caller, or note the member that it acts for. ``CurrentActor`` then has it."""
+        request.state.actor = await self.check(request, request.state.actor, represented)
 
     async def check(self, request: Request, actor: Actor, represented: RepresentedNow) -> Actor:
         """The caller with the member that it acts for. Raises SignInRequired, Forbidden, NotFound or MemberNotNamed.

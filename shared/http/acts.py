@@ -4,15 +4,14 @@ from datetime import datetime
 from functools import cache
 from typing import Annotated, Any, Literal
 
-from fastapi import APIRouter, Query
+from fastapi import APIRouter, Depends, Query
 from sqlalchemy import Row
 
 from shared.db.acts import ACTS
 from shared.http.access import role
-from shared.http.openapi import operation_id
+from shared.http.dependencies import CurrentReading
 from shared.http.paging import CurrentPager, Page
-from shared.http.route import CurrentReading, WorkRoute
-from shared.http.router import access
+from shared.http.route import WorkRoute
 from shared.http.views import SubjectOut, View
 from shared.kernel.actor import Role
 
@@ -37,9 +36,8 @@ def acts_router(service: str, *readers: Role) -> APIRouter:
     router = APIRouter(
         prefix=f"/operations/{service}",
         route_class=WorkRoute,
-        generate_unique_id_function=operation_id,
         tags=["operations"],
-        dependencies=[access(role(Role.SECRETARY, Role.AUTHORITY, *readers))],
+        dependencies=[Depends(role(Role.SECRETARY, Role.AUTHORITY, *readers))],
     )
 
     @router.get("/acts", summary="Who changed what")

@@ -4,15 +4,15 @@ from collections.abc import Awaitable, Callable, Iterable, Sequence
 from datetime import date, datetime, timedelta
 from typing import Annotated, Any, Literal
 
-from fastapi import APIRouter, Path, Query, Request
+from fastapi import APIRouter, Depends, Path, Query, Request
 from pydantic import AwareDatetime, Field, StringConstraints
 
 from shared.db.calendars import end_calendar, open_calendar, owner_of
 from shared.db.mandates import Represented
 from shared.db.work import Reading
 from shared.http.access import PUBLIC_ACCESS, Access
-from shared.http.route import CurrentActor, CurrentReading, CurrentWork, PublicUrl
-from shared.http.router import access, new_router
+from shared.http.dependencies import CurrentActor, CurrentReading, CurrentWork, PublicUrl
+from shared.http.route import WorkRoute
 from shared.http.strict import Body
 from shared.http.views import BasisOut, View, sent, shown
 from shared.http.withheld import WithheldActions, WithheldOut
@@ -108,8 +108,10 @@ class AgendaOut(View):
 
 def agenda_router(service: str, allowed: Access, coming: Coming) -> APIRouter:
     """The agenda of ``service`` for the callers that are ``allowed``, and their calendars."""
-    router = new_router("See what falls due", f"/{service}-agenda")
-    own = [access(allowed)]
+    router = APIRouter(
+        prefix=f"/v1/{service}-agenda", tags=["See what falls due"], route_class=WorkRoute
+    )
+    own = [Depends(allowed)]
 
     @router.get("", name=f"read_{service}_agenda", summary="What falls due", dependencies=own)
     async def read_agenda(
@@ -131,8 +133,8 @@ def agenda_router(service: str, allowed: Access, coming: Coming) -> APIRouter:
 
 
 def _add_calendar(router: APIRouter, service: str, allowed: Access, coming: Coming) -> None:
-    own: dict[str, Any] = {"status_code": 204, "dependencies": [access(allowed)]}
-    everyone = [access(PUBLIC_ACCESS)]
+    own: dict[str, Any] = {"status_code": 204, "dependencies": [Depends(allowed)]}
+    everyone = [Depends(PUBLIC_ACCESS)]
 
     @router.put("/calendar", name=f"open_{service}_calendar", summary="Open a calendar", **own)
     async def open_own_calendar(body: OpenCalendar, work: CurrentWork, actor: CurrentActor) -> None:

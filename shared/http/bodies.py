@@ -3,17 +3,18 @@
 import asyncio
 import codecs
 import hashlib
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Sequence
+from contextlib import asynccontextmanager
+from dataclasses import dataclass
 from tempfile import TemporaryFile
-from typing import Any
+from typing import Annotated, Any
 from urllib.parse import quote
 
-from fastapi import Request
+from fastapi import Depends, Request, Response
 from fastapi.exceptions import RequestValidationError
 from starlette.types import Receive, Scope
 
 from shared.db.files import Upload
-from shared.http.declarations import RawBody
 from shared.http.problems import BodyTooLarge, BodyTooSlow, MediaTypeUnsupported
 from shared.http.strict import parse_json
 
@@ -24,6 +25,29 @@ JSON = "application/json"
 FIRST_SECONDS = 15
 LOWEST_SPEED = 16 * 1024
 """A body can take ``FIRST_SECONDS``, and a second more for each of these numbers of bytes that have arrived."""
+
+
+@dataclass(frozen=True, slots=True)
+class BodyRule:
+    """Which body a route accepts. Name it in the ``dependencies`` of the route or its router; ``WorkRoute`` applies it.
+
+    ``limit``: the maximum size in bytes. ``media_types``: empty for any. ``spooled``: the handler gets it as ``CurrentUpload``.
+    """
+
+    limit: int = BODY_BYTES
+    media_types: Sequence[str] = (JSON,)
+    spooled: bool = False
+
+    @property
+    def is_json(self) -> bool:
+        """Whether the body is JSON, which is parsed strictly."""
+        return self.media_types == (JSON,)
+
+    async def __call__(self) -> None:
+        """Do nothing. FastAPI calls dependencies only when the body has been read."""
+
+
+LARGE_JSON = BodyRule(LARGE_BODY_BYTES)
 
 
 class LimitedRequest(Request):
@@ -37,6 +61,7 @@ class LimitedRequest(Request):
         self._limit = limit
         self._bytes: bytes | None = None
         self._values: list[Any] = []  # the parsed body, which can be None
+        self.ignored = ""
 
     async def body(self) -> bytes:
         if self._bytes is None:
@@ -50,7 +75,7 @@ class LimitedRequest(Request):
 
     async def spool(self) -> Upload:
         """Write the body to a temporary file. Use it for large uploads."""
-        file, digest, size = TemporaryFile(), hashlib.sha256(), 0  # noqa: SIM115 - the route closes it
+        file, digest, size = TemporaryFile(), hashlib.sha256(), 0  # noqa: SIM115 - read_body closes it
         try:
             async for chunk in self._chunks():
                 file.write(chunk)
@@ -61,6 +86,12 @@ class LimitedRequest(Request):
             raise
         file.seek(0)
         return Upload(file, size, digest.hexdigest())
+
+    def with_ignored_fields(self, response: Response) -> Response:
+        """Name in ``response`` the fields that were sent although the route has no body."""
+        if self.ignored:
+            response.headers[IGNORED] = self.ignored
+        return response
 
     async def _chunks(self) -> AsyncIterator[bytes]:
         """The body as it arrives. Raises BodyTooLarge and BodyTooSlow."""
@@ -80,19 +111,49 @@ class LimitedRequest(Request):
             raise BodyTooSlow from None
 
 
-def check_media_type(request: Request, raw_body: RawBody | None) -> None:
+@asynccontextmanager
+async def read_body(
+    request: Request, rule: BodyRule, *, has_model: bool
+) -> AsyncIterator[LimitedRequest]:
+    """The request with its body, which was read and checked. ``has_model``: the handler has a parameter for it."""
+    read = LimitedRequest(request.scope, request.receive, rule.limit)
+    if rule.spooled:
+        upload = read.state.upload = await read.spool()
+        with upload.file:
+            if upload.size:
+                check_media_type(read, rule)
+            yield read
+        return
+    if await read.body():
+        check_media_type(read, rule)
+        if rule.is_json:
+            given = await read.json()  # here, because FastAPI turns its exceptions into a plain 400
+            read.ignored = "" if has_model else ignored_fields(given)
+    yield read
+
+
+async def current_upload(request: Request) -> Upload:
+    """The body of a route whose ``BodyRule`` is spooled. It must not be empty."""
+    upload: Upload = request.state.upload
+    if not upload.size:
+        raise RequestValidationError([{"type": "missing", "loc": ("body",)}])
+    return upload
+
+
+CurrentUpload = Annotated[Upload, Depends(current_upload)]
+
+
+def check_media_type(request: Request, rule: BodyRule) -> None:
     """Check what a request that has a body says about it. Raises MediaTypeUnsupported."""
-    accepted = [JSON] if raw_body is None else raw_body.media_types or ["*/*"]
+    accepted = list(rule.media_types) or ["*/*"]
     if "content-encoding" in request.headers:
         raise MediaTypeUnsupported(media_types=accepted)
     media_type, _, parameters = request.headers.get("content-type", "").partition(";")
     named = media_type.strip().lower()
-    if raw_body is not None:
-        if raw_body.media_types and named not in raw_body.media_types:
-            raise MediaTypeUnsupported(media_types=accepted)
-        return
+    if rule.media_types and named not in rule.media_types:
+        raise MediaTypeUnsupported(media_types=accepted)
     charset = parameters.strip().lower().replace('"', "")
-    if named != JSON or charset not in ("", "charset=utf-8"):
+    if rule.is_json and charset not in ("", "charset=utf-8"):
         raise MediaTypeUnsupported(media_types=accepted)
 
 

@@ -1,10 +1,11 @@
 """The desk: what a route works with. Each service adds how it shows its own resources."""
 
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol, Self, TypeVar
 
 from fastapi import Request, Response
 
 from shared.db.work import Reading, Work
+from shared.http.dependencies import CurrentActor, CurrentReading
 from shared.http.etags import set_version
 from shared.http.views import View
 from shared.kernel.actor import Actor, Issuer, Subject, member_of, subject_of
@@ -28,18 +29,27 @@ class Desk:
     ``url``: the public base URL. ``issuer``: that of the access tokens.
     """
 
-    def __init__(self, request: Request, response: Response) -> None:
-        state, app = request.state, request.app.state
-        self.reading: Reading = state.work
-        self.actor: Actor = state.actor
+    def __init__(
+        self, request: Request, response: Response, reading: Reading, actor: Actor
+    ) -> None:
+        app = request.app.state
+        self.reading = reading
+        self.actor = actor
         self.url: str = app.public_url
         self.suite: SuiteSettings = app.service.suite
         self.settings: Any = app.service.settings
         self._response = response
 
+    @classmethod
+    async def of_request(
+        cls, request: Request, response: Response, reading: CurrentReading, actor: CurrentActor
+    ) -> Self:
+        """The dependency. It is not the class itself, because FastAPI would call that in a thread."""
+        return cls(request, response, reading, actor)
+
     @property
     def work(self) -> Work:
-        """The transaction. A route for GET has none, unless it is declared with ``transaction=True``."""
+        """The transaction. A route for GET has none."""
         if not isinstance(self.reading, Work):
             raise TypeError("this route only reads")
         return self.reading

@@ -5,12 +5,12 @@ the parts.
 from datetime import date, timedelta
 from typing import Annotated, Any, Literal
 
-from fastapi import APIRouter, Header, Query, Response
+from fastapi import APIRouter, Depends, Header, Query, Response
 
 from shared.db.figures import Figures, counted
 from shared.http.access import role
-from shared.http.route import CurrentReading
-from shared.http.router import access, new_router
+from shared.http.dependencies import CurrentReading
+from shared.http.route import WorkRoute
 from shared.http.spreadsheet import CSV, CSV_RESPONSE, as_csv
 from shared.http.strict import Day
 from shared.http.views import View, shown
@@ -47,15 +47,17 @@ class FiguresOut(View):
 
 def figures_router(service: str, figures: Figures, *readers: Role) -> APIRouter:
     """The counts of ``service`` for the secretary, the authority and ``readers``."""
-    router = new_router("See what happened", f"/{service}-figures")
-    allowed = access(role(Role.SECRETARY, Role.AUTHORITY, *readers))
+    router = APIRouter(
+        prefix=f"/v1/{service}-figures", tags=["See what happened"], route_class=WorkRoute
+    )
+    allowed = role(Role.SECRETARY, Role.AUTHORITY, *readers)
     COUNTS = counted(figures)  # noqa: N806 - a statement that is written once
 
     @router.get(
         "",
         name=f"read_{service}_figures",
         summary="What happened in a time",
-        dependencies=[allowed],
+        dependencies=[Depends(allowed)],
         response_model=FiguresOut,
         responses=CSV_RESPONSE,
     )

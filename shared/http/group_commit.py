@@ -10,12 +10,11 @@ from contextlib import suppress
 from contextvars import Context
 from typing import Annotated, Any, TypeVar
 
-from fastapi import Request, Response
+from fastapi import Depends, Request
 
 from shared.db.work import Database, Work
-from shared.http.parameters import FromRequest
+from shared.http.access import Access, RepresentedNow
 from shared.http.problems import Unavailable, refusal_for
-from shared.http.route import Call, WorkRoute
 from shared.kernel.actor import Former, Scope, Subject
 from shared.kernel.errors import Refusal
 
@@ -95,34 +94,41 @@ def _settle(batch: Sequence[_Waiting], outcomes: Sequence[Any]) -> None:
                 future.set_result(outcome)
 
 
-class GroupCommitRoute(WorkRoute):
-    """A route without its own transaction. The handler submits its action to ``GroupCommit``, which checks the mandate.
+async def mandates_in_batch(request: Request) -> RepresentedNow:
+    """Leaves the mandate for a member that the caller names to the batch, and looks up others without a transaction."""
 
-    Use it only for PUT: it does not support idempotency keys.
+    async def represented(
+        subject: Subject, scope: Scope, former: Former, named: str | None
+    ) -> Sequence[str]:
+        if named is not None:
+            return [named]
+        state = request.app.state
+        async with state.database.read() as reading:
+            found: Sequence[str] = await state.service.represented(
+                reading, subject, scope, former, named
+            )
+        return found
+
+    return represented
+
+
+class BatchAccess(Access):
+    """The access rule of a route without a session of its own. What the handler submits must check the mandate.
+
+    Use it only for PUT, because the idempotency key of a POST needs a session.
     """
 
-    async def answer(self, request: Request, call: Call) -> Response:
-        """Check the access, then run the handler. The mandate for a member that the caller names is checked by the batch."""
-
-        async def represented(
-            subject: Subject, scope: Scope, former: Former, named: str | None
-        ) -> Sequence[str]:
-            if named is not None:
-                return [named]
-            state = request.app.state
-            async with state.database.read() as reading:
-                found: Sequence[str] = await state.service.represented(
-                    reading, subject, scope, former, named
-                )
-            return found
-
-        request.state.actor = await call.access.check(request, call.actor, represented)
-        return await call.handle(request)
+    async def __call__(
+        self, request: Request, represented: Annotated[RepresentedNow, Depends(mandates_in_batch)]
+    ) -> None:
+        """Refuse the caller, or note the member that it says it acts for."""
+        await super().__call__(request, represented)
 
 
-def _group_commit(request: Request, _response: Response) -> GroupCommit:
+async def group_commit(request: Request) -> GroupCommit:
+    """The batches of this process."""
     commits: GroupCommit = request.app.state.group_commit
     return commits
 
 
-GroupCommits = Annotated[GroupCommit, FromRequest(_group_commit)]
+GroupCommits = Annotated[GroupCommit, Depends(group_commit)]

@@ -6,17 +6,15 @@ The response is stored in the same transaction. A refused request is rolled back
 
 import hashlib
 import re
-from collections.abc import Awaitable, Callable
 
+from fastapi import Request, Response
 from sqlalchemy import text
 from sqlalchemy.exc import DBAPIError
-from starlette.requests import Request
-from starlette.responses import Response
 
 from shared.db.event_tables import idempotency_keys
 from shared.db.work import Work
+from shared.http.dependencies import CurrentActor, CurrentWork
 from shared.http.problems import KeyMalformed, KeyUsedDifferently, StillRunning
-from shared.kernel.actor import Actor
 
 HEADER = "Idempotency-Key"
 WAIT_MILLISECONDS = 2000
@@ -31,8 +29,7 @@ _CLAIM = text(
     SELECT :principal, :operation, :key, :fingerprint, 0, '{}', ''
     FROM set_config('lock_timeout', :wait, true)
     ON CONFLICT (principal, operation, key) DO UPDATE SET status = idempotency_keys.status
-    RETURNING fingerprint, status, headers, body, procedure_now() AS now,
-              set_config('lock_timeout', NULL, true)
+    RETURNING fingerprint, status, headers, body, set_config('lock_timeout', NULL, true)
     """
 )
 """Inserts the key, or returns the row that is there. Its status is 0 if the key is new."""
@@ -45,18 +42,21 @@ _RELEASE = text(
 )
 
 
-async def answer_once(
-    request: Request,
-    work: Work,
-    actor: Actor,
-    body: bytes,
-    handle: Callable[[Request], Awaitable[Response]],
-) -> Response:
-    """Run ``handle`` and store its response, or return the response that is stored under the request's key.
+class AnsweredBefore(Exception):
+    """A request with the same key got ``response``. The route sends it again, and the handler does not run."""
 
-    Also reads the clock for ``work``. A response with ``Cache-Control: no-store`` is not stored. Raises KeyMalformed,
-    KeyUsedDifferently, or StillRunning if the first request with the key has not finished.
+    def __init__(self, response: Response) -> None:
+        super().__init__()
+        self.response = response
+
+
+async def claim_key(request: Request, work: CurrentWork, actor: CurrentActor) -> None:
+    """The dependency of each POST that stores its key, if it has one.
+
+    Raises AnsweredBefore, KeyMalformed, KeyUsedDifferently, or StillRunning if the first request with the key has not finished.
     """
+    if HEADER not in request.headers or request.scope["gongyue.record"].unrecorded:
+        return
     key = request.headers[HEADER]
     if not _WELL_FORMED.match(key):
         raise KeyMalformed
@@ -68,7 +68,7 @@ async def answer_once(
         "operation": f"POST {path}?{query}"[:200],
         "key": key,
         "fingerprint": hashlib.sha256(
-            b"\0".join([path.encode(), query.encode(), body])
+            b"\0".join([path.encode(), query.encode(), await _content(request)])
         ).hexdigest(),
     }
     try:
@@ -81,9 +81,23 @@ async def answer_once(
         raise KeyUsedDifferently
     if claimed.status:
         headers = {**claimed.headers, "Idempotency-Replayed": "true"}
-        return Response(claimed.body, status_code=claimed.status, headers=headers)
-    work.now = claimed.now
-    response = await handle(request)
+        raise AnsweredBefore(Response(claimed.body, status_code=claimed.status, headers=headers))
+    request.state.claimed_key = own
+
+
+async def _content(request: Request) -> bytes:
+    """The body, or the checksum of an upload."""
+    upload = getattr(request.state, "upload", None)
+    if upload is None:
+        return await request.body()
+    return str(upload.sha256).encode() if upload.size else b""
+
+
+async def keep_answer(work: Work, request: Request, response: Response) -> None:
+    """Store the response under the key that the request has claimed, if any. One with ``Cache-Control: no-store`` frees the key."""
+    own = getattr(request.state, "claimed_key", None)
+    if own is None:
+        return
     if response.headers.get("cache-control") == "no-store":
         await work.run(_RELEASE, **own)
     else:
@@ -93,4 +107,3 @@ async def answer_once(
             "body": bytes(response.body),
         }
         await work.save(idempotency_keys, {**own, **answer})
-    return response

@@ -20,7 +20,7 @@ from shared.http.problems import (
 )
 from shared.http.reached import reached_by
 from shared.http.spreadsheet import CSV, XLSX
-from shared.kernel.errors import Refusal
+from shared.kernel.errors import Refusal, TooOften
 from shared.kernel.versions import Outdated
 
 PROBLEM_SCHEMA: dict[str, Any] = {
@@ -119,12 +119,6 @@ def describe(app: FastAPI) -> None:
     app.openapi = openapi  # type: ignore[method-assign]  # FastAPI's documented way to extend it
 
 
-def operation_id(route: APIRoute) -> str:
-    """The name of its function. All services have the same routes for operators, so their names get the service added."""
-    first, service = route.path_format.split("/")[1:3]
-    return f"{route.name}_of_{service}" if first == "operations" else route.name
-
-
 def _completed(document: dict[str, Any], app: FastAPI) -> dict[str, Any]:
     document["servers"] = [{"url": app.state.public_url}]
     components = document.setdefault("components", {})
@@ -163,6 +157,8 @@ def _complete(
             parameter["required"] = PreconditionRequired in refusals
     if responses.pop("422", None):
         refusals.add(InvalidRequest)
+    if not (route.allowed.public and operation["operationId"] in unrecorded):
+        refusals.add(TooOften)  # each caller with a token has a limit
     takes_key = method == "POST" and operation["operationId"] not in unrecorded
     if takes_key:
         refusals |= {KeyMalformed, KeyUsedDifferently, StillRunning}

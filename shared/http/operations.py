@@ -4,19 +4,17 @@ from datetime import datetime
 from functools import cache
 from typing import Annotated, Any, Literal
 
-from fastapi import APIRouter, Query
+from fastapi import APIRouter, Depends, Query, Request
 from sqlalchemy import Row, bindparam, select, text
 
 from shared.db.event_tables import incoming_events, outgoing_events
 from shared.db.wakeups import Topic
 from shared.db.work import Work
 from shared.http.access import role
+from shared.http.dependencies import CurrentActor, CurrentReading, CurrentWork, id_path
 from shared.http.metrics import Metrics
-from shared.http.openapi import operation_id
 from shared.http.paging import CurrentPager, Page
-from shared.http.parameters import FromRequest
-from shared.http.route import CurrentActor, CurrentReading, CurrentWork, WorkRoute
-from shared.http.router import access, id_path
+from shared.http.route import WorkRoute
 from shared.http.views import View
 from shared.kernel.actor import Actor, Role
 from shared.kernel.errors import NotFound
@@ -24,9 +22,14 @@ from shared.logs import get_logger
 
 log = get_logger(__name__)
 
-CurrentMetrics = Annotated[
-    Metrics, FromRequest(lambda request, _response: request.app.state.metrics)
-]
+
+async def current_metrics(request: Request) -> Metrics:
+    """The metrics of the service."""
+    metrics: Metrics = request.app.state.metrics
+    return metrics
+
+
+CurrentMetrics = Annotated[Metrics, Depends(current_metrics)]
 EventId = Annotated[str, id_path("evt")]
 
 
@@ -104,9 +107,8 @@ def operations_router(service: str) -> APIRouter:
     router = APIRouter(
         prefix=f"/operations/{service}",
         route_class=WorkRoute,
-        generate_unique_id_function=operation_id,
         tags=["operations"],
-        dependencies=[access(role(Role.OPERATOR))],
+        dependencies=[Depends(role(Role.OPERATOR))],
     )
 
     @router.get("/gauges", summary="What waits, fails or is late")

@@ -15,7 +15,9 @@ from sqlalchemy.sql import operators
 
 from shared.db.statements import KEPT_STATEMENTS, order_of
 from shared.db.work import Reading
+from shared.http.dependencies import CurrentActor
 from shared.http.problems import CursorInvalid, TableTooLong
+from shared.http.tables import wanted_table
 
 DEFAULT_LIMIT, MOST = 50, 200
 MOST_OF_A_TABLE = 100_000
@@ -136,6 +138,7 @@ _order_of = lru_cache(KEPT_STATEMENTS)(_Order)
 
 async def _pager(
     request: Request,
+    actor: CurrentActor,
     limit: Annotated[
         int, Query(ge=1, le=MOST, description="The maximum number of items on a page.")
     ] = DEFAULT_LIMIT,
@@ -145,7 +148,6 @@ async def _pager(
     ] = None,
 ) -> Pager:
     filters = {k: v for k, v in request.query_params.items() if k not in ("limit", "cursor")}
-    actor = request.state.actor
     bound_to = json.dumps(
         [request.url.path, filters, str(actor.subject), actor.member_id], sort_keys=True
     )
@@ -154,7 +156,7 @@ async def _pager(
         cursor,
         request.app.state.cursor_key,
         bound_to.encode(),
-        is_whole=getattr(request.state, "is_table", False),
+        is_whole=wanted_table(request) is not None,
     )
 
 

@@ -5,17 +5,16 @@ from datetime import datetime
 from functools import cache
 from typing import Annotated, Any, Literal
 
-from fastapi import APIRouter, Path
+from fastapi import APIRouter, Depends, Path
 from sqlalchemy import Row, bindparam, delete, select
 from sqlalchemy.exc import DBAPIError
 
 from shared.db.event_tables import poison_messages
 from shared.db.work import Work
 from shared.http.access import role
-from shared.http.openapi import operation_id
+from shared.http.dependencies import CurrentActor, CurrentReading, CurrentWork
 from shared.http.paging import CurrentPager, Page
-from shared.http.route import CurrentActor, CurrentReading, CurrentWork, WorkRoute
-from shared.http.router import access
+from shared.http.route import WorkRoute
 from shared.http.views import View
 from shared.kernel.actor import Role
 from shared.kernel.errors import NotFound
@@ -56,9 +55,8 @@ def poison_router(service: str, take_in: TakeIn) -> APIRouter:
     router = APIRouter(
         prefix=f"/operations/{service}/poison-messages",
         route_class=WorkRoute,
-        generate_unique_id_function=operation_id,
         tags=["operations"],
-        dependencies=[access(role(Role.OPERATOR))],
+        dependencies=[Depends(role(Role.OPERATOR))],
     )
 
     @router.get("", summary="Messages that were put aside")

@@ -22,18 +22,38 @@ VERSION_MARK = "v"
 _INSTANT = re.compile(r"(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d(?:\.\d+)?)Z")
 
 
-def with_tables(handle: Handle, columns: Sequence[str]) -> Handle:
-    """``handle``, which returns a page of items as JSON, also for callers who want a spreadsheet.
+class ReleasedColumns:
+    """The dependency of a list that was a CSV file in the first release, with the columns that it began with.
 
-    ``columns``: those with which the CSV file began in the first release. Programs know it without byte order mark.
+    Programs may count them, and know the file without byte order mark.
     """
 
+    def __init__(self, *names: str) -> None:
+        self._names = names
+
+    async def __call__(self, request: Request) -> None:
+        """Note the columns for ``with_tables``."""
+        request.state.released_columns = self._names
+
+
+def wanted_table(request: Request) -> str | None:
+    """The media type of the spreadsheet that the caller of a list asks for, if any."""
+    accept = request.headers.get("accept", "")
+    if "application/json" in accept and not _released_columns(request):  # it was only JSON
+        return None
+    return next((kind for kind in (CSV, XLSX) if kind in accept), None)
+
+
+def _released_columns(request: Request) -> Sequence[str]:
+    return getattr(request.state, "released_columns", ())
+
+
+def with_tables(handle: Handle) -> Handle:
+    """``handle``, which returns a page of items as JSON, also for callers who want a spreadsheet."""
+
     async def respond(request: Request) -> Response:
-        accept = request.headers.get("accept", "")
-        takes_json = "application/json" in accept and not columns  # other lists were only JSON
-        kind = next((kind for kind in (CSV, XLSX) if kind in accept and not takes_json), None)
-        request.state.is_table = kind is not None
         response = await handle(request)
+        kind, columns = wanted_table(request), _released_columns(request)
         response.headers["Vary"] = "Accept"
         if kind is None:
             return response

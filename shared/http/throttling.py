@@ -4,8 +4,12 @@ import asyncio
 import time
 from collections.abc import AsyncIterator, Callable, Hashable
 from contextlib import asynccontextmanager
+from dataclasses import dataclass
 from math import ceil
 
+from fastapi import Request
+
+from shared.http.dependencies import CurrentActor
 from shared.kernel.errors import TooOften
 
 MOST_KEPT = 10_000
@@ -35,6 +39,21 @@ class Limits:
         """Do not count one use of ``key``. ``most`` and ``seconds``: as in ``check``."""
         if key in self._full_at:
             self._full_at[key] -= seconds / most
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class Quota:
+    """The dependency that limits how many requests a caller can send to its route in an hour. Name it after the access rule.
+
+    An office that works for several members has the quota for each of them. Each process counts for itself.
+    """
+
+    per_hour: int
+
+    async def __call__(self, request: Request, actor: CurrentActor) -> None:
+        """Count the request. Raises TooOften."""
+        limits: Limits = request.app.state.limits
+        limits.check((self, actor.subject, actor.member_id), self.per_hour, 3600)
 
 
 class Writers:

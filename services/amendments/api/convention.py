@@ -2,7 +2,7 @@
 
 from typing import Annotated
 
-from fastapi import Header, Path, Query, Response
+from fastapi import APIRouter, Depends, Header, Path, Query, Response
 
 from services.amendments.api.accept import preferred
 from services.amendments.api.akoma_ntoso import MEDIA_TYPE as AKOMA_NTOSO
@@ -26,7 +26,7 @@ from services.amendments.usecases.convention import find_text
 from shared.db.rulebooks import rulebook_in_force
 from shared.http.access import PUBLIC_ACCESS
 from shared.http.paging import CurrentPager, Page
-from shared.http.router import new_router
+from shared.http.route import WorkRoute
 from shared.http.strict import Day
 from shared.kernel.provisions import NUMBER_PATTERN
 from shared.kernel.text import Language
@@ -34,8 +34,11 @@ from shared.kernel.text import Language
 JSON, MARKDOWN = "application/json", "text/markdown"
 OFFERED = (JSON, MARKDOWN, AKOMA_NTOSO)
 
-router = new_router(
-    "Read the convention", allowed=PUBLIC_ACCESS, unchanged_while=convention.REVISION
+router = APIRouter(
+    prefix="/v1",
+    tags=["Read the convention"],
+    dependencies=[Depends(PUBLIC_ACCESS)],
+    route_class=WorkRoute,
 )
 
 On = Annotated[

@@ -2,6 +2,8 @@
 
 from typing import Annotated, Any
 
+from fastapi import Depends
+
 from services.amendments.api.schemas.proposals import ProposalOut
 from services.amendments.domain.capacity import Standing
 from services.amendments.domain.proposal import Proposal
@@ -10,7 +12,6 @@ from services.amendments.store import queries
 from shared.db.rows import from_row
 from shared.http.access import Access
 from shared.http.desk import Desk
-from shared.http.parameters import FromRequest
 from shared.http.withheld import WithheldOut
 from shared.kernel.actor import Role, Scope
 from shared.kernel.errors import NotFound
@@ -56,4 +57,4 @@ class AmendmentsDesk(Desk):
         return shown
 
 
-CurrentDesk = Annotated[AmendmentsDesk, FromRequest(AmendmentsDesk)]
+CurrentDesk = Annotated[AmendmentsDesk, Depends(AmendmentsDesk.of_request)]

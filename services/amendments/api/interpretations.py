@@ -2,7 +2,7 @@
 
 from typing import Annotated, Any
 
-from fastapi import Query
+from fastapi import APIRouter, Depends, Query
 
 from services.amendments.api.desk import CurrentDesk
 from services.amendments.api.schemas.interpretations import InterpretationOut, IssueInterpretation
@@ -10,16 +10,23 @@ from services.amendments.api.texts import SECRETARY
 from services.amendments.store import interpretations as store
 from services.amendments.usecases import interpretations
 from shared.http.access import PUBLIC_ACCESS
+from shared.http.bodies import LARGE_JSON
+from shared.http.dependencies import id_path
 from shared.http.paging import CurrentPager, Page
-from shared.http.router import id_path, new_router
+from shared.http.route import WorkRoute
 from shared.kernel.provisions import PROVISION_ID_PATTERN
 
-router = new_router(
-    "Interpret the convention", "/interpretations", PUBLIC_ACCESS, large_bodies=True
+router = APIRouter(
+    prefix="/v1/interpretations",
+    tags=["Interpret the convention"],
+    dependencies=[Depends(LARGE_JSON)],
+    route_class=WorkRoute,
 )
 
 
-@router.post("", SECRETARY, status_code=201, summary="Interpret a provision")
+@router.post(
+    "", dependencies=[Depends(SECRETARY)], status_code=201, summary="Interpret a provision"
+)
 async def issue_interpretation(body: IssueInterpretation, desk: CurrentDesk) -> InterpretationOut:
     """The provision must be in force. The interpretation takes effect today or later.
 
@@ -31,7 +38,7 @@ async def issue_interpretation(body: IssueInterpretation, desk: CurrentDesk) -> 
     return desk.created(await read_interpretation(issued.id, desk))
 
 
-@router.get("", summary="Interpretations")
+@router.get("", dependencies=[Depends(PUBLIC_ACCESS)], summary="Interpretations")
 async def list_interpretations(
     desk: CurrentDesk,
     pager: CurrentPager,
@@ -49,7 +56,9 @@ async def list_interpretations(
     )
 
 
-@router.get("/{interpretation_id}", summary="One interpretation")
+@router.get(
+    "/{interpretation_id}", dependencies=[Depends(PUBLIC_ACCESS)], summary="One interpretation"
+)
 async def read_interpretation(
     interpretation_id: Annotated[str, id_path("itp")], desk: CurrentDesk
 ) -> InterpretationOut:

@@ -2,7 +2,7 @@
 
 from typing import Annotated, Any
 
-from fastapi import APIRouter, Query, Request, Response
+from fastapi import APIRouter, Depends, Query, Request, Response
 from fastapi.responses import StreamingResponse
 
 from services.amendments.api.desk import READERS, CurrentDesk
@@ -32,13 +32,12 @@ from services.amendments.usecases.votes import Cast
 from shared.db.rows import from_row
 from shared.db.work import Database
 from shared.http.access import Access, MemberNotNamed, role
+from shared.http.bodies import LARGE_JSON
+from shared.http.dependencies import CurrentActor, id_path
 from shared.http.etags import IfMatch, RequiredIfMatch
-from shared.http.group_commit import GroupCommitRoute, GroupCommits
-from shared.http.openapi import operation_id
+from shared.http.group_commit import BatchAccess, GroupCommits
 from shared.http.paging import CurrentPager, Page
-from shared.http.parameters import FromRequest
-from shared.http.route import CurrentActor
-from shared.http.router import access, id_path, new_router
+from shared.http.route import WorkRoute
 from shared.http.withheld import leads_to
 from shared.kernel.actor import Role, Scope
 
@@ -46,25 +45,26 @@ PROPOSING, VOTING, READING = "Propose amendments", "Vote", "Read proposals"
 EVERYONE = Access(public=True, scope=Scope.VOTE)
 PROPOSERS = Access(roles=frozenset({Role.SECRETARY}), scope=Scope.VOTE, seen_by=READERS)
 UNITS = Access(scope=Scope.VOTE, seen_by=READERS)
+VOTERS = BatchAccess(scope=Scope.VOTE, seen_by=READERS)
 SECRETARY = role(Role.SECRETARY, seen_by=READERS)
 OFFICER = role(Role.BALLOT_OFFICER, seen_by=READERS)
 
-router = new_router(path="/proposals", allowed=EVERYONE, large_bodies=True)
-votes_router = APIRouter(
-    prefix="/v1/proposals", route_class=GroupCommitRoute, generate_unique_id_function=operation_id
+router = APIRouter(
+    prefix="/v1/proposals", dependencies=[Depends(LARGE_JSON)], route_class=WorkRoute
 )
+votes_router = APIRouter(prefix="/v1/proposals", route_class=WorkRoute)
 
 ProposalId = Annotated[str, id_path("prp")]
 
 
-def _database(request: Request, _response: Response) -> Database:
+async def _database(request: Request) -> Database:
     database: Database = request.app.state.database
     return database
 
 
 @router.post(
     "",
-    PROPOSERS,
+    dependencies=[Depends(PROPOSERS)],
     status_code=201,
     summary="Propose an amendment",
     tags=[PROPOSING],
@@ -82,7 +82,7 @@ async def submit_proposal(body: SubmitProposal, desk: CurrentDesk) -> ProposalOu
     return await desk.proposal(proposal.id, created=True)
 
 
-@router.get("", summary="Proposals", tags=[READING])
+@router.get("", dependencies=[Depends(EVERYONE)], summary="Proposals", tags=[READING])
 async def list_proposals(
     desk: CurrentDesk,
     pager: CurrentPager,
@@ -109,14 +109,19 @@ async def list_proposals(
     )
 
 
-@router.get("/{proposal_id}", summary="A proposal", tags=[READING])
+@router.get(
+    "/{proposal_id}", dependencies=[Depends(EVERYONE)], summary="A proposal", tags=[READING]
+)
 async def read_proposal(proposal_id: ProposalId, desk: CurrentDesk) -> ProposalOut:
     """The proposal with its ballot. Nothing about the votes is shown before the ballot closes."""
     return await desk.proposal(proposal_id)
 
 
 @router.get(
-    "/{proposal_id}/redline", summary="The changes in a proposal, word by word", tags=[READING]
+    "/{proposal_id}/redline",
+    dependencies=[Depends(EVERYONE)],
+    summary="The changes in a proposal, word by word",
+    tags=[READING],
 )
 async def read_proposal_redline(proposal_id: ProposalId, desk: CurrentDesk) -> RedlineOut:
     """The proposed text compared with the version on which the proposal is based."""
@@ -126,7 +131,10 @@ async def read_proposal_redline(proposal_id: ProposalId, desk: CurrentDesk) -> R
 
 
 @router.get(
-    "/{proposal_id}/effect", summary="What its rules would have done in the past", tags=[READING]
+    "/{proposal_id}/effect",
+    dependencies=[Depends(EVERYONE)],
+    summary="What its rules would have done in the past",
+    tags=[READING],
 )
 async def read_effect(proposal_id: ProposalId, desk: CurrentDesk) -> EffectOut:
     """For each rule that the proposal changes: how many past ballots, votes or proposals would have ended otherwise.
@@ -140,7 +148,7 @@ async def read_effect(proposal_id: ProposalId, desk: CurrentDesk) -> EffectOut:
 
 @router.get(
     "/{proposal_id}/collisions",
-    READERS,
+    dependencies=[Depends(READERS)],
     summary="Other proposals that change the same provisions or rules",
     tags=[READING],
 )
@@ -164,7 +172,7 @@ async def list_collisions(
 
 @router.get(
     "/{proposal_id}/supports",
-    READERS,
+    dependencies=[Depends(READERS)],
     summary="The members that support a proposal",
     tags=[READING],
 )
@@ -178,14 +186,24 @@ async def list_supporters(
     )
 
 
-@router.put("/{proposal_id}/supports", UNITS, summary="Support a proposal", tags=[PROPOSING])
+@router.put(
+    "/{proposal_id}/supports",
+    dependencies=[Depends(UNITS)],
+    summary="Support a proposal",
+    tags=[PROPOSING],
+)
 async def support_proposal(proposal_id: ProposalId, desk: CurrentDesk) -> ProposalOut:
     """You support the proposal for your unit. As soon as there are enough supporters, the ballot is called."""
     await proposals.support_proposal(desk.work, proposal_id, desk.actor)
     return await desk.proposal(proposal_id)
 
 
-@router.delete("/{proposal_id}/supports", UNITS, summary="Take back your support", tags=[PROPOSING])
+@router.delete(
+    "/{proposal_id}/supports",
+    dependencies=[Depends(UNITS)],
+    summary="Take back your support",
+    tags=[PROPOSING],
+)
 async def retract_support(proposal_id: ProposalId, desk: CurrentDesk) -> ProposalOut:
     """Possible until the ballot is called. If no supporter is left, the proposal is `withdrawn` for good."""
     await proposals.retract_support(desk.work, proposal_id, desk.actor)
@@ -194,7 +212,7 @@ async def retract_support(proposal_id: ProposalId, desk: CurrentDesk) -> Proposa
 
 @router.post(
     "/{proposal_id}/withdrawal",
-    SECRETARY,
+    dependencies=[Depends(SECRETARY)],
     summary="Withdraw a proposal of the organ",
     tags=[PROPOSING],
 )
@@ -208,7 +226,7 @@ async def withdraw_proposal(
 
 @router.post(
     "/{proposal_id}/extension",
-    OFFICER,
+    dependencies=[Depends(OFFICER)],
     summary="Extend a ballot",
     tags=[VOTING],
     openapi_extra=leads_to(OfficerVotes(), Role.BALLOT_OFFICER),
@@ -226,14 +244,16 @@ async def extend_ballot(
     return await desk.proposal(proposal_id)
 
 
-@router.get("/{proposal_id}/vote", UNITS, summary="Your unit's votes", tags=[VOTING])
+@router.get(
+    "/{proposal_id}/vote", dependencies=[Depends(UNITS)], summary="Your unit's votes", tags=[VOTING]
+)
 async def list_own_votes(proposal_id: ProposalId, desk: CurrentDesk) -> OwnVotesOut:
     """All votes of your unit with their receipts, newest first. The response is 404 if your unit has not voted."""
     return OwnVotesOut.of_all(await votes.own_votes(desk.reading, proposal_id, desk.actor))
 
 
 @votes_router.put(
-    "/{proposal_id}/vote", summary="Vote", tags=[VOTING], dependencies=[access(UNITS)]
+    "/{proposal_id}/vote", summary="Vote", tags=[VOTING], dependencies=[Depends(VOTERS)]
 )
 async def cast_vote(
     commits: GroupCommits, actor: CurrentActor, proposal_id: ProposalId, body: CastVote
@@ -250,6 +270,7 @@ async def cast_vote(
 
 @router.get(
     "/{proposal_id}/record",
+    dependencies=[Depends(EVERYONE)],
     summary="The public record of the ballot",
     tags=[READING],
     response_model=None,
@@ -263,7 +284,7 @@ async def cast_vote(
 async def read_record(
     proposal_id: ProposalId,
     desk: CurrentDesk,
-    database: Annotated[Database, FromRequest(_database)],
+    database: Annotated[Database, Depends(_database)],
 ) -> Response:
     """The roll, the rule, all votes with their hash chain, the result and the seal.
 
@@ -276,7 +297,7 @@ async def read_record(
 
 @router.post(
     "/{proposal_id}/promulgation",
-    SECRETARY,
+    dependencies=[Depends(SECRETARY)],
     summary="Promulgate an adopted amendment",
     tags=[PROPOSING],
 )

@@ -2,7 +2,7 @@
 
 from typing import Annotated
 
-from fastapi import Query, Response
+from fastapi import APIRouter, Depends, Query, Response
 
 from services.amendments.api.desk import CurrentDesk
 from services.amendments.api.schemas.imports import ImportedOut, ImportText
@@ -10,16 +10,27 @@ from services.amendments.api.schemas.texts import Translate, TranslationOut
 from services.amendments.store.convention import ALL_TRANSLATIONS
 from services.amendments.usecases import texts
 from shared.http.access import PUBLIC_ACCESS, role
+from shared.http.bodies import LARGE_JSON
 from shared.http.paging import CurrentPager, Page
-from shared.http.router import new_router
+from shared.http.route import WorkRoute
 from shared.kernel.actor import Role
 
 SECRETARY = role(Role.SECRETARY, seen_by=PUBLIC_ACCESS)
 
-router = new_router("Import and translate the text", "/convention", SECRETARY, large_bodies=True)
+router = APIRouter(
+    prefix="/v1/convention",
+    tags=["Import and translate the text"],
+    dependencies=[Depends(LARGE_JSON)],
+    route_class=WorkRoute,
+)
 
 
-@router.post("/imports", status_code=201, summary="Import the published text")
+@router.post(
+    "/imports",
+    dependencies=[Depends(SECRETARY)],
+    status_code=201,
+    summary="Import the published text",
+)
 async def import_text(
     body: ImportText,
     desk: CurrentDesk,
@@ -40,13 +51,20 @@ async def import_text(
     return ImportedOut.of(imported, body.text, desk.url, dry_run=dry_run)
 
 
-@router.get("/translations", PUBLIC_ACCESS, summary="Changes of the translation")
+@router.get(
+    "/translations", dependencies=[Depends(PUBLIC_ACCESS)], summary="Changes of the translation"
+)
 async def list_translations(desk: CurrentDesk, pager: CurrentPager) -> Page[TranslationOut]:
     """All changes of the English text with their reasons, oldest first."""
     return await pager.page(desk.reading, ALL_TRANSLATIONS, TranslationOut.from_row)
 
 
-@router.post("/translations", status_code=201, summary="Change the translation of a provision")
+@router.post(
+    "/translations",
+    dependencies=[Depends(SECRETARY)],
+    status_code=201,
+    summary="Change the translation of a provision",
+)
 async def translate(body: Translate, desk: CurrentDesk) -> TranslationOut:
     """This needs no ballot, because the English text is not legally binding.
 

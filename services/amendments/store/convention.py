@@ -26,11 +26,7 @@ _CREATE = (
     .on_conflict_do_nothing()
 )
 _LOCK = update(convention).values(revision=convention.c.revision + 1).returning(*convention.c)
-REVISION = select(
-    func.coalesce(select(convention.c.revision).scalar_subquery(), 0).label("revision"),
-    TODAY.label("today"),
-)
-"""The texts, the rulebook and the interpretations, and which of them are in force, change only with these two."""
+"""During an upgrade, processes of earlier releases keep their responses until ``revision`` changes."""
 
 _ALL = select(versions).order_by(versions.c.number)
 _ONE = select(versions).where(versions.c.number == bindparam("number"))

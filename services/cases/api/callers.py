@@ -7,7 +7,7 @@ caller cannot see it, 403 if its capacity does not allow the action.
 from typing import Annotated
 
 from shared.http.access import Access
-from shared.http.router import id_path
+from shared.http.dependencies import id_path
 from shared.kernel.actor import Role, Scope
 
 UNITS_AND_MEDIATORS = Access(roles=frozenset({Role.MEDIATOR}), scope=Scope.CASES, former=True)

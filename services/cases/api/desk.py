@@ -2,6 +2,8 @@
 
 from typing import Annotated
 
+from fastapi import Depends
+
 from services.cases.api.schemas.bodies import Statement
 from services.cases.api.schemas.views import MatterOut
 from services.cases.domain.acts import SAID, Said
@@ -12,7 +14,6 @@ from services.cases.store.queries import read_matter
 from services.cases.usecases import docket
 from services.cases.usecases.docket import EMPTY
 from shared.http.desk import Desk
-from shared.http.parameters import FromRequest
 from shared.kernel.versions import ANY_VERSION, Expected
 
 
@@ -47,4 +48,4 @@ class CasesDesk(Desk):
         return self.versioned(shown, shown.version)
 
 
-CurrentDesk = Annotated[CasesDesk, FromRequest(CasesDesk)]
+CurrentDesk = Annotated[CasesDesk, Depends(CasesDesk.of_request)]

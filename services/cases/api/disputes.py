@@ -1,5 +1,7 @@
 """``/v1/disputes``: disputes between members (Art. 21). Only the parties and their mediator can see a dispute."""
 
+from fastapi import APIRouter, Depends
+
 from services.cases.api.callers import UNITS_AND_MEDIATORS, DisputeId
 from services.cases.api.desk import CurrentDesk
 from services.cases.api.reading import add_reading_routes
@@ -17,9 +19,15 @@ from services.cases.domain import acts
 from services.cases.domain.lifecycle import DISPUTE, Action
 from services.cases.usecases import disputes, docket
 from services.cases.usecases.extensions import extend
-from shared.http.router import new_router
+from shared.http.bodies import LARGE_JSON
+from shared.http.route import WorkRoute
 
-router = new_router("Settle a dispute", "/disputes", UNITS_AND_MEDIATORS, large_bodies=True)
+router = APIRouter(
+    prefix="/v1/disputes",
+    tags=["Settle a dispute"],
+    dependencies=[Depends(UNITS_AND_MEDIATORS), Depends(LARGE_JSON)],
+    route_class=WorkRoute,
+)
 
 
 @router.post("", status_code=201, summary="File a dispute")

@@ -2,7 +2,7 @@
 
 from typing import Annotated, Any
 
-from fastapi import Depends, Query, Request
+from fastapi import APIRouter, Depends, Query, Request
 from starlette.responses import Response
 
 from services.cases.api.callers import ANYONE_IN_A_MATTER, DocumentId
@@ -13,12 +13,16 @@ from services.cases.domain.document import MOST_BYTES
 from services.cases.domain.errors import DocumentErased
 from services.cases.store.tables import document_chunks
 from services.cases.usecases import documents
-from shared.http.declarations import RawBody
+from shared.http.bodies import BodyRule, CurrentUpload
 from shared.http.files import FILE_BODY, FILE_RESPONSE, download
-from shared.http.route import CurrentUpload
-from shared.http.router import new_router
+from shared.http.route import WorkRoute
 
-router = new_router("Attach documents", "/documents", ANYONE_IN_A_MATTER)
+router = APIRouter(
+    prefix="/v1/documents",
+    tags=["Attach documents"],
+    dependencies=[Depends(ANYONE_IN_A_MATTER)],
+    route_class=WorkRoute,
+)
 
 
 def _view(row: Any, public_url: str) -> DocumentOut:
@@ -29,7 +33,7 @@ def _view(row: Any, public_url: str) -> DocumentOut:
     "",
     status_code=201,
     summary="Upload a document",
-    dependencies=[Depends(RawBody(limit=MOST_BYTES, spooled=True))],
+    dependencies=[Depends(BodyRule(MOST_BYTES, media_types=(), spooled=True))],
     openapi_extra=FILE_BODY,
 )
 async def upload_document(

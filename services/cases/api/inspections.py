@@ -1,23 +1,34 @@
 """``/v1/inspections`` and ``/v1/assessments``: members assess how they comply with the convention (Art. 19)."""
 
-from typing import Annotated
+from fastapi import APIRouter, Depends
 
 from services.cases.api.callers import UNITS_AND_ORGAN, AssessmentId, InspectionId
-from services.cases.api.desk import CasesDesk, CurrentDesk
+from services.cases.api.desk import CurrentDesk
 from services.cases.api.reading import add_reading_routes
 from services.cases.api.schemas.bodies import OpenInspection, Statement
 from services.cases.api.schemas.views import MatterOut, UnitOut
 from services.cases.domain import acts
 from services.cases.domain.lifecycle import ASSESSMENT, INSPECTION, Action
+from services.cases.store.members import asked_in, asked_units
 from services.cases.store.queries import kind_of, visible_matters
 from services.cases.store.visibility import CallerTraits, caller
 from services.cases.usecases import inspections
+from shared.http.bodies import LARGE_JSON
 from shared.http.paging import CurrentPager, Page
-from shared.http.parameters import FromRequest
-from shared.http.router import new_router
+from shared.http.route import WorkRoute
 
-router = new_router("Inspect members", "/inspections", UNITS_AND_ORGAN, large_bodies=True)
-assessments = new_router("Inspect members", "/assessments", UNITS_AND_ORGAN, large_bodies=True)
+router = APIRouter(
+    prefix="/v1/inspections",
+    tags=["Inspect members"],
+    dependencies=[Depends(UNITS_AND_ORGAN), Depends(LARGE_JSON)],
+    route_class=WorkRoute,
+)
+assessments = APIRouter(
+    prefix="/v1/assessments",
+    tags=["Inspect members"],
+    dependencies=[Depends(UNITS_AND_ORGAN), Depends(LARGE_JSON)],
+    route_class=WorkRoute,
+)
 
 
 @router.post("", status_code=201, summary="Open an inspection")
@@ -38,13 +49,17 @@ async def close_inspection(id: InspectionId, body: Statement, desk: CurrentDesk)
 
 @router.get("/{id}/unanswered", summary="List the units that have not answered")
 async def list_unanswered(
-    id: InspectionId,
-    desk: Annotated[CasesDesk, FromRequest(CasesDesk, transaction=True)],
-    pager: CurrentPager,
+    id: InspectionId, desk: CurrentDesk, pager: CurrentPager
 ) -> Page[UnitOut]:
     """For case officers. The names are those at the opening of the inspection."""
-    silent, values = await inspections.units_not_answering(desk.work, id, desk.actor)
-    return await pager.page(desk.work, silent, UnitOut.from_row, **values)
+    question = await inspections.question_for_officer(desk.reading, id, desk.actor)
+    return await pager.page(
+        desk.reading,
+        asked_units(question.audience.kind, unanswered=True),
+        UnitOut.from_row,
+        inspection=id,
+        **asked_in(question),
+    )
 
 
 @router.get("/{id}/assessments", summary="List the answers to an inspection")

@@ -6,7 +6,7 @@ These routes write no logs, metrics or idempotency keys (``Service.unrecorded``)
 import base64
 from typing import Annotated
 
-from fastapi import Path, Query
+from fastapi import APIRouter, Depends, Path, Query
 
 from services.cases.api.desk import CurrentDesk
 from services.cases.api.schemas.oversight import (
@@ -22,18 +22,24 @@ from services.cases.api.schemas.oversight import (
 from services.cases.store.oversight import reports_by_answer
 from services.cases.usecases import oversight
 from shared.http.access import PUBLIC_ACCESS, role
+from shared.http.bodies import LARGE_JSON
 from shared.http.paging import CurrentPager, Page
-from shared.http.router import access, new_router
+from shared.http.route import WorkRoute
 from shared.kernel.actor import Role
 from shared.kernel.ids import id_pattern
 
-PUBLIC, AUTHORITY = access(PUBLIC_ACCESS), access(role(Role.AUTHORITY))
+AUTHORITY = role(Role.AUTHORITY)
 MOST_ON_A_PAGE = 10
 
-router = new_router("Complain about the organ", "/oversight-reports", large_bodies=True)
+router = APIRouter(
+    prefix="/v1/oversight-reports",
+    tags=["Complain about the organ"],
+    dependencies=[Depends(LARGE_JSON)],
+    route_class=WorkRoute,
+)
 
 
-@router.get("/key", dependencies=[PUBLIC], summary="Read the public keys")
+@router.get("/key", dependencies=[Depends(PUBLIC_ACCESS)], summary="Read the public keys")
 async def read_oversight_keys(desk: CurrentDesk) -> OversightKeysOut:
     """The authority also publishes its key. Compare the two before you send a report."""
     sealer = desk.settings.sealer
@@ -44,7 +50,9 @@ async def read_oversight_keys(desk: CurrentDesk) -> OversightKeysOut:
     )
 
 
-@router.post("", dependencies=[PUBLIC], status_code=201, summary="Complain about the organ")
+@router.post(
+    "", dependencies=[Depends(PUBLIC_ACCESS)], status_code=201, summary="Complain about the organ"
+)
 async def file_oversight_report(body: FileOversightReport, desk: CurrentDesk) -> FiledOut:
     """Only the supervising authority can read the report. The service stores the hour, but not who sent it.
 
@@ -61,14 +69,16 @@ async def file_oversight_report(body: FileOversightReport, desk: CurrentDesk) ->
     return FiledOut(code=code, receipt=ReceiptOut(**receipt))
 
 
-@router.post("/follow-up", dependencies=[PUBLIC], summary="Read the authority's answers")
+@router.post(
+    "/follow-up", dependencies=[Depends(PUBLIC_ACCESS)], summary="Read the authority's answers"
+)
 async def read_oversight_answers(body: FollowUp, desk: CurrentDesk) -> Page[AnswerOut]:
     """All answers, on one page. An empty page means that the report was delivered and has no answer yet."""
     answers = await oversight.read_answers(desk.work, desk.settings.sealer, body.code)
     return Page(items=[AnswerOut(hour=hour, text=text) for hour, text in answers], next_cursor=None)
 
 
-@router.get("", dependencies=[AUTHORITY], summary="List the sealed reports")
+@router.get("", dependencies=[Depends(AUTHORITY)], summary="List the sealed reports")
 async def list_oversight_reports(
     desk: CurrentDesk,
     pager: CurrentPager,
@@ -82,7 +92,9 @@ async def list_oversight_reports(
     )
 
 
-@router.post("/{id}/answer", dependencies=[AUTHORITY], status_code=204, summary="Answer a report")
+@router.post(
+    "/{id}/answer", dependencies=[Depends(AUTHORITY)], status_code=204, summary="Answer a report"
+)
 async def answer_oversight_report(
     id: Annotated[str, Path(pattern=id_pattern("ovs"), examples=[f"ovs_{'0' * 32}"])],
     body: AnswerOversightReport,

@@ -2,18 +2,24 @@
 
 from typing import Annotated
 
+from fastapi import APIRouter, Depends
+
 from services.cases.api.desk import CurrentDesk
 from services.cases.api.schemas.bodies import DeclareConflict, TakeConflictBack
 from services.cases.api.schemas.views import RecusalOut
 from services.cases.store.recusals import OWN
 from services.cases.usecases.recusals import declare_conflict, take_conflict_back
 from shared.http.access import role
+from shared.http.dependencies import id_path
 from shared.http.paging import CurrentPager, Page
-from shared.http.router import id_path, new_router
+from shared.http.route import WorkRoute
 from shared.kernel.actor import Role
 
-router = new_router(
-    "Declare a conflict of interest", "/recusals", role(Role.CASE_OFFICER, Role.MEDIATOR)
+router = APIRouter(
+    prefix="/v1/recusals",
+    tags=["Declare a conflict of interest"],
+    dependencies=[Depends(role(Role.CASE_OFFICER, Role.MEDIATOR))],
+    route_class=WorkRoute,
 )
 
 

@@ -1,5 +1,7 @@
 """``/v1/reports``: reports that a member infringed the convention (Art. 22). The reported unit cannot see them."""
 
+from fastapi import APIRouter, Depends
+
 from services.cases.api.callers import UNITS_ORGAN_AND_PERSONS, ReportId
 from services.cases.api.desk import CurrentDesk
 from services.cases.api.reading import add_reading_routes
@@ -9,10 +11,16 @@ from services.cases.api.violation_cases import ACCUSES
 from services.cases.domain import acts
 from services.cases.domain.lifecycle import REPORT, Action
 from services.cases.usecases import reports
+from shared.http.bodies import LARGE_JSON
 from shared.http.etags import RequiredIfMatch
-from shared.http.router import new_router
+from shared.http.route import WorkRoute
 
-router = new_router("Report a violation", "/reports", UNITS_ORGAN_AND_PERSONS, large_bodies=True)
+router = APIRouter(
+    prefix="/v1/reports",
+    tags=["Report a violation"],
+    dependencies=[Depends(UNITS_ORGAN_AND_PERSONS), Depends(LARGE_JSON)],
+    route_class=WorkRoute,
+)
 
 
 @router.post("", status_code=201, summary="Report a unit")

@@ -2,7 +2,7 @@
 
 from typing import Annotated, Any, Literal
 
-from fastapi import Path, Query
+from fastapi import APIRouter, Depends, Path, Query
 
 from services.cases.api.desk import CurrentDesk
 from services.cases.api.schemas.bodies import Provision
@@ -22,15 +22,25 @@ from services.cases.store.said import filled
 from services.cases.usecases import results
 from shared.http.access import PUBLIC_ACCESS, Access
 from shared.http.paging import CurrentPager, Page
-from shared.http.router import new_router
+from shared.http.route import WorkRoute
 from shared.http.strict import Line
 from shared.kernel.actor import Role, Scope
 from shared.kernel.errors import NotFound
 
 MEMBERS = Access(roles=frozenset({Role.CASE_OFFICER, Role.AUTHORITY}), scope=Scope.CIRCULARS)
 
-router = new_router("Read results", "/case-results", MEMBERS)
-statistics = new_router("Read results", "/case-statistics", PUBLIC_ACCESS)
+router = APIRouter(
+    prefix="/v1/case-results",
+    tags=["Read results"],
+    dependencies=[Depends(MEMBERS)],
+    route_class=WorkRoute,
+)
+statistics = APIRouter(
+    prefix="/v1/case-statistics",
+    tags=["Read results"],
+    dependencies=[Depends(PUBLIC_ACCESS)],
+    route_class=WorkRoute,
+)
 
 Number = Annotated[int, Path(ge=1, lt=2**31)]
 

@@ -3,6 +3,8 @@
 The respondent can see a case once the allegations are served. It never sees who reported it.
 """
 
+from fastapi import APIRouter, Depends
+
 from services.cases.api.callers import UNITS_AND_ORGAN, CaseId
 from services.cases.api.desk import CurrentDesk
 from services.cases.api.reading import add_reading_routes
@@ -28,13 +30,17 @@ from services.cases.domain.lifecycle import VIOLATION_CASE, Action
 from services.cases.usecases import case_endings
 from services.cases.usecases import violation_cases as cases
 from services.cases.usecases.extensions import ask_for_more_time, extend
+from shared.http.bodies import LARGE_JSON
 from shared.http.etags import RequiredIfMatch
-from shared.http.router import new_router
+from shared.http.route import WorkRoute
 from shared.http.withheld import leads_to
 from shared.kernel.actor import Role
 
-router = new_router(
-    "Handle a violation case", "/violation-cases", UNITS_AND_ORGAN, large_bodies=True
+router = APIRouter(
+    prefix="/v1/violation-cases",
+    tags=["Handle a violation case"],
+    dependencies=[Depends(UNITS_AND_ORGAN), Depends(LARGE_JSON)],
+    route_class=WorkRoute,
 )
 
 ACCUSES = leads_to(TookPart(), Role.CASE_OFFICER)

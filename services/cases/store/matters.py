@@ -46,7 +46,7 @@ from services.cases.store.tables import (
     recusals,
 )
 from services.cases.store.visibility import KIND, CallerTraits, caller, visible_to
-from shared.db.work import Work
+from shared.db.work import Reading, Work
 from shared.kernel.actor import Actor, Subject
 from shared.kernel.errors import NotFound
 
@@ -197,27 +197,34 @@ _NEXT_DUE = text(
 
 
 @cache
-def _lock(sight: CallerTraits | None) -> Executable:
-    found = select(matters).where(matters.c.id == _ID).with_for_update()
+def _one(sight: CallerTraits | None, locks: bool) -> Executable:
+    found = select(matters).where(matters.c.id == _ID)
+    found = found.with_for_update() if locks else found
     return found if sight is None else found.where(visible_to(sight))
 
 
 async def lock_matter(work: Work, matter_id: str, actor: Actor | None = None) -> Matter:
-    """Lock a matter for this transaction. Raises NotFound if ``actor`` cannot see it.
+    """The same as ``get_matter``, and lock it for this transaction."""
+    return await get_matter(work, matter_id, actor, locks=True)
 
-    Without an actor, visibility is not checked.
-    """
+
+async def get_matter(
+    reading: Reading, matter_id: str, actor: Actor | None, *, locks: bool = False
+) -> Matter:
+    """A matter. Raises NotFound if ``actor`` cannot see it. Without an actor, visibility is not checked."""
     if actor is None:
-        row = await work.row(_lock(None), id=matter_id)
+        row = await reading.row(_one(None, locks), id=matter_id)
     else:
         kind = matter_id[:3]
-        row = await work.row(
-            _lock(CallerTraits.of(actor)), id=matter_id, kind=kind, **caller(actor, kind)
+        row = await reading.row(
+            _one(CallerTraits.of(actor), locks), id=matter_id, kind=kind, **caller(actor, kind)
         )
     if row is None:
         raise NotFound
     procedure = procedure_of(matter_id)
-    recused = await work.rows(_RECUSED, kind=procedure.prefix, file_id=row.file_id, units=row.units)
+    recused = await reading.rows(
+        _RECUSED, kind=procedure.prefix, file_id=row.file_id, units=row.units
+    )
     return Matter(
         id=row.id,
         file_id=row.file_id,
@@ -229,9 +236,11 @@ async def lock_matter(work: Work, matter_id: str, actor: Actor | None = None) ->
         units=row.units,
         head=row.head,
         created_at=row.created_at,
-        participants=[Participant(*row) for row in await work.rows(_PARTICIPANTS, id=matter_id)],
-        entries=[_entry(matter_id, row) for row in await work.rows(_ENTRIES, id=matter_id)],
-        deadlines={row.rule: Deadline(*row) for row in await work.rows(_DEADLINES, id=matter_id)},
+        participants=[Participant(*row) for row in await reading.rows(_PARTICIPANTS, id=matter_id)],
+        entries=[_entry(matter_id, row) for row in await reading.rows(_ENTRIES, id=matter_id)],
+        deadlines={
+            row.rule: Deadline(*row) for row in await reading.rows(_DEADLINES, id=matter_id)
+        },
         recused=frozenset(r.subject for r in recused),
     )
 

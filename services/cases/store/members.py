@@ -176,15 +176,7 @@ def _asks_unit(audience: AudienceKind) -> Select[Any]:
 
 async def members_without_answer(work: Work, question: Question, inspection_id: str) -> list[str]:
     """The units that have not answered an inspection and are still members."""
-    _, values = units_without_answer(question, inspection_id)
+    values = {"inspection": inspection_id, **asked_in(question)}
     kind = question.audience.kind
     rows = await work.rows(asked_units(kind, unanswered=True), **values)
     return sorted(await members_among(work, [row.member_id for row in rows]))
-
-
-def units_without_answer(
-    question: Question, inspection_id: str
-) -> tuple[Select[Any], dict[str, Any]]:
-    """The query for the units that have not answered an inspection, and its parameters."""
-    asked = asked_units(question.audience.kind, unanswered=True)
-    return asked, {"inspection": inspection_id, **asked_in(question)}

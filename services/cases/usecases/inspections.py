@@ -21,19 +21,18 @@ from services.cases.domain.lifecycle import (
     InspectionStatus,
 )
 from services.cases.domain.matter import Matter
-from services.cases.store.matters import has_assessment, lock_matter
+from services.cases.store.matters import get_matter, has_assessment, lock_matter
 from services.cases.store.members import (
     convention_in_versions,
     members_among,
     members_without_answer,
-    units_without_answer,
     was_asked,
 )
 from services.cases.usecases.docket import Content, capacities_of, enter, open_matter
 from shared.contracts.cases import AnswerDue, InspectionAnnounced, Recipient
 from shared.db.roster import lock_roster
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.work import Work
+from shared.db.work import Reading, Work
 from shared.kernel.actor import Actor, member_of
 
 ANSWER_TERM = "inspection.answer_term"
@@ -121,9 +120,9 @@ async def file_assessment(
     )
 
 
-async def units_not_answering(work: Work, inspection_id: str, actor: Actor) -> Any:
-    """The query for the units that have not answered, and its parameters. Raises WrongCapacity unless an officer asks."""
-    inspection = await lock_matter(work, inspection_id, actor)
+async def question_for_officer(reading: Reading, inspection_id: str, actor: Actor) -> Question:
+    """What an inspection asks, and whom. Raises WrongCapacity unless an officer asks."""
+    inspection = await get_matter(reading, inspection_id, actor)
     if Capacity.ORGAN not in capacities_of(inspection, actor):
         raise WrongCapacity
-    return units_without_answer(question_of(inspection), inspection_id)
+    return question_of(inspection)

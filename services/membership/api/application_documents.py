@@ -2,7 +2,7 @@
 
 from typing import Annotated, Literal
 
-from fastapi import Depends, Query, Request, Response
+from fastapi import APIRouter, Depends, Query, Request, Response
 
 from services.membership.api.applications import ApplicationId
 from services.membership.api.desk import CurrentDesk
@@ -10,16 +10,21 @@ from services.membership.store import documents, queries
 from services.membership.store.tables import application_chunks
 from services.membership.usecases import applications as usecases
 from shared.http.access import SIGNED_IN
-from shared.http.declarations import RawBody
+from shared.http.bodies import BodyRule, CurrentUpload
+from shared.http.dependencies import id_path
 from shared.http.files import BYTES, FILE_BODY, FILE_RESPONSE, download, download_headers
-from shared.http.route import CurrentUpload
-from shared.http.router import id_path, new_router
+from shared.http.route import WorkRoute
 from shared.http.strict import Line
 from shared.http.views import View
 
 MOST_BYTES = 5 * 1024 * 1024
 
-router = new_router("accession", "/applications/{application_id}/documents", SIGNED_IN)
+router = APIRouter(
+    prefix="/v1/applications/{application_id}/documents",
+    tags=["accession"],
+    dependencies=[Depends(SIGNED_IN)],
+    route_class=WorkRoute,
+)
 
 DocumentId = Annotated[str, id_path("doc")]
 
@@ -43,7 +48,7 @@ class ApplicationDocumentsOut(View):
 @router.post(
     "",
     status_code=201,
-    dependencies=[Depends(RawBody(limit=MOST_BYTES, spooled=True))],
+    dependencies=[Depends(BodyRule(MOST_BYTES, media_types=(), spooled=True))],
     openapi_extra=FILE_BODY,
     summary="Add a document to an application",
 )

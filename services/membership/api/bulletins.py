@@ -3,7 +3,7 @@
 from datetime import date, datetime
 from typing import Annotated, Any, Literal, TypeVar
 
-from fastapi import Header, Path, Response
+from fastapi import APIRouter, Depends, Header, Path, Response
 from pydantic import Field
 from sqlalchemy import Row
 
@@ -14,12 +14,12 @@ from services.membership.store import bulletins as store
 from services.membership.store import queries
 from services.membership.usecases import bulletins as usecases
 from shared.http.paging import CurrentPager, Page
-from shared.http.router import new_router
+from shared.http.route import WorkRoute
 from shared.http.spreadsheet import CSV, CSV_RESPONSE, as_csv
 from shared.http.strict import Body, Prose
 from shared.http.views import View, sent
 
-router = new_router("bulletins", "/bulletins", VISIBLE)
+router = APIRouter(prefix="/v1/bulletins", tags=["bulletins"], route_class=WorkRoute)
 
 T = TypeVar("T", bound=View)
 
@@ -80,7 +80,7 @@ class PublishErratum(Body):
     correction_en: Prose
 
 
-@router.get("", summary="Bulletins")
+@router.get("", dependencies=[Depends(VISIBLE)], summary="Bulletins")
 async def list_bulletins(desk: CurrentDesk, pager: CurrentPager) -> Page[BulletinSummaryOut]:
     """Newest first."""
     return await pager.page(
@@ -88,7 +88,13 @@ async def list_bulletins(desk: CurrentDesk, pager: CurrentPager) -> Page[Bulleti
     )
 
 
-@router.get("/{number}", summary="A bulletin", response_model=BulletinOut, responses=CSV_RESPONSE)
+@router.get(
+    "/{number}",
+    dependencies=[Depends(VISIBLE)],
+    summary="A bulletin",
+    response_model=BulletinOut,
+    responses=CSV_RESPONSE,
+)
 async def read_bulletin(
     number: Number, desk: CurrentDesk, response: Response, accept: Annotated[str, Header()] = ""
 ) -> BulletinOut | Response:
@@ -106,7 +112,7 @@ async def read_bulletin(
 
 @router.post(
     "/{number}/errata",
-    REGISTRAR_OF_PUBLIC,
+    dependencies=[Depends(REGISTRAR_OF_PUBLIC)],
     status_code=201,
     summary="Publish an erratum to a bulletin",
 )

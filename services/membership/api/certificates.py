@@ -4,6 +4,7 @@ import json
 from datetime import date, datetime
 from typing import Annotated, Literal
 
+from fastapi import APIRouter, Depends
 from pydantic import Field
 
 from services.membership.api.desk import CurrentDesk
@@ -11,10 +12,16 @@ from services.membership.api.routing import OWN_OR_REGISTRAR, MemberId
 from services.membership.api.schemas.applications import SignedTextOut
 from services.membership.store import certificates as store
 from services.membership.usecases import certificates as usecases
-from shared.http.router import id_path, new_router
+from shared.http.dependencies import id_path
+from shared.http.route import WorkRoute
 from shared.http.views import LONG_AGO, MEMBER_ID, URL, View, shown
 
-router = new_router("members", "/members/{member_id}/certificates", OWN_OR_REGISTRAR)
+router = APIRouter(
+    prefix="/v1/members/{member_id}/certificates",
+    tags=["members"],
+    dependencies=[Depends(OWN_OR_REGISTRAR)],
+    route_class=WorkRoute,
+)
 
 CertificateId = Annotated[str, id_path("crt")]
 

@@ -2,7 +2,7 @@
 
 from typing import Annotated, Any
 
-from fastapi import Response
+from fastapi import APIRouter, Depends, Response
 from sqlalchemy import Row
 
 from services.membership.api.desk import CurrentDesk, MembershipDesk
@@ -26,14 +26,15 @@ from services.membership.domain.claim_code import actions_on_codes
 from services.membership.store import claim_codes as store
 from services.membership.usecases import claim_codes as usecases
 from shared.http.access import SIGNED_IN
+from shared.http.dependencies import id_path
 from shared.http.paging import CurrentPager, Page
-from shared.http.router import id_path, new_router
+from shared.http.route import WorkRoute
 from shared.http.spreadsheet import CSV, as_csv
 from shared.http.views import SubjectOut
 from shared.http.withheld import WithheldOut
 from shared.kernel.terms import civil_day
 
-router = new_router("representatives", allowed=REGISTRAR)
+router = APIRouter(prefix="/v1", tags=["representatives"], route_class=WorkRoute)
 
 BatchId = Annotated[str, id_path("clm")]
 COLUMNS = (
@@ -46,7 +47,7 @@ CODES_RESPONSE: dict[int | str, Any] = {201: {"content": {CSV: {"schema": {"type
 
 @router.post(
     "/members/{member_id}/claim-code",
-    REGISTRAR_OF_PUBLIC,
+    dependencies=[Depends(REGISTRAR_OF_PUBLIC)],
     status_code=201,
     summary="Issue a claim code",
 )
@@ -69,6 +70,7 @@ async def issue_claim_code(
 
 @router.post(
     "/imports/{import_id}/claim-codes",
+    dependencies=[Depends(REGISTRAR)],
     status_code=201,
     summary="Issue claim codes for an import",
     response_class=Response,
@@ -84,6 +86,7 @@ async def issue_claim_codes(import_id: ImportId, desk: CurrentDesk) -> Response:
 
 @router.post(
     "/claim-codes",
+    dependencies=[Depends(REGISTRAR)],
     status_code=201,
     summary="Issue claim codes to members without a representative",
     response_class=Response,
@@ -97,13 +100,15 @@ async def issue_missing_claim_codes(body: IssueClaimCodes, desk: CurrentDesk) ->
     return await _issue(desk, also_again=body.also_again, ends_earlier=body.ends_earlier)
 
 
-@router.get("/claim-codes", summary="Issued claim codes")
+@router.get("/claim-codes", dependencies=[Depends(REGISTRAR)], summary="Issued claim codes")
 async def list_claim_codes(desk: CurrentDesk, pager: CurrentPager) -> Page[ClaimCodesOut]:
     """Latest first, without the codes themselves. Codes that were issued together are one item."""
     return await pager.page(desk.reading, store.BATCHES, lambda row: _batch(row, desk))
 
 
-@router.get("/claim-codes/{batch_id}", summary="One issue of claim codes")
+@router.get(
+    "/claim-codes/{batch_id}", dependencies=[Depends(REGISTRAR)], summary="One issue of claim codes"
+)
 async def read_claim_codes(batch_id: BatchId, desk: CurrentDesk) -> ClaimCodesOut:
     """Who issued and released the codes, and why."""
     return _batch(await store.get_batch(desk.reading, batch_id), desk)
@@ -111,6 +116,7 @@ async def read_claim_codes(batch_id: BatchId, desk: CurrentDesk) -> ClaimCodesOu
 
 @router.get(
     "/claim-codes/{batch_id}/addresses",
+    dependencies=[Depends(REGISTRAR)],
     summary="Whom a release appoints",
 )
 async def list_named_representatives(
@@ -121,7 +127,11 @@ async def list_named_representatives(
     return await pager.page(desk.reading, store.NAMED, _named, batch_id=batch_id, day=None)
 
 
-@router.post("/claim-codes/{batch_id}/release", summary="Release claim codes")
+@router.post(
+    "/claim-codes/{batch_id}/release",
+    dependencies=[Depends(REGISTRAR)],
+    summary="Release claim codes",
+)
 async def release_claim_codes(batch_id: BatchId, desk: CurrentDesk) -> ClaimCodesOut:
     """Another registrar than the issuer agrees. The codes can be used from now on.
 
@@ -133,7 +143,7 @@ async def release_claim_codes(batch_id: BatchId, desk: CurrentDesk) -> ClaimCode
 
 @router.post(
     "/claims",
-    SIGNED_IN,
+    dependencies=[Depends(SIGNED_IN)],
     status_code=201,
     summary="Redeem a claim code or an invitation",
 )

@@ -2,6 +2,7 @@
 
 from typing import Annotated
 
+from fastapi import APIRouter, Depends
 from pydantic import Field
 
 from services.membership.api.desk import CurrentDesk
@@ -10,11 +11,16 @@ from services.membership.api.schemas.members import MemberOut
 from services.membership.domain.period import Correction
 from services.membership.usecases import corrections as usecases
 from shared.http.etags import RequiredIfMatch
-from shared.http.router import new_router
+from shared.http.route import WorkRoute
 from shared.http.strict import Body, Day, Line
 from shared.http.views import sent
 
-router = new_router("members", "/members", REGISTRAR_OF_PUBLIC)
+router = APIRouter(
+    prefix="/v1/members",
+    tags=["members"],
+    dependencies=[Depends(REGISTRAR_OF_PUBLIC)],
+    route_class=WorkRoute,
+)
 
 
 class CorrectEntry(Body):

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 from datetime import datetime
 from typing import Annotated, Any, Literal
 
-from fastapi import Request, Response
+from fastapi import Depends, Request, Response
 from sqlalchemy import Row
 
 from services.membership.api.schemas.applications import (
@@ -47,11 +47,11 @@ from services.membership.settings import MembershipSettings
 from services.membership.store import queries
 from shared.db.rows import from_row
 from shared.db.rulebooks import rulebook_in_force
+from shared.db.work import Reading
 from shared.http.desk import Desk
-from shared.http.parameters import FromRequest
 from shared.http.views import BasisOut, SubjectOut
 from shared.http.withheld import WithheldOut
-from shared.kernel.actor import Role
+from shared.kernel.actor import Actor, Role
 from shared.kernel.lifecycle import Withheld
 from shared.kernel.terms import civil_day
 
@@ -61,8 +61,10 @@ class MembershipDesk(Desk):
 
     settings: MembershipSettings
 
-    def __init__(self, request: Request, response: Response) -> None:
-        super().__init__(request, response)
+    def __init__(
+        self, request: Request, response: Response, reading: Reading, actor: Actor
+    ) -> None:
+        super().__init__(request, response, reading, actor)
         self._person = None if self.actor.roles else self.actor.subject
         self._has_four_eyes = True
 
@@ -305,7 +307,7 @@ class MembershipDesk(Desk):
         return [], withheld_on_mandate(member, mandate, by, now)
 
 
-CurrentDesk = Annotated[MembershipDesk, FromRequest(MembershipDesk)]
+CurrentDesk = Annotated[MembershipDesk, Depends(MembershipDesk.of_request)]
 
 
 def _public_changes(history: Iterable[ParticularsRow]) -> Iterator[ParticularsRow]:

@@ -5,6 +5,7 @@ A second registrar confirms what a registrar entered, and the units concerned ca
 
 from typing import Annotated, Any
 
+from fastapi import APIRouter, Depends
 from sqlalchemy import Row
 
 from services.membership.api.desk import CurrentDesk, MembershipDesk
@@ -34,22 +35,23 @@ from services.membership.usecases import endings as usecases
 from shared.db.rows import from_row
 from shared.db.rulebooks import rulebook_in_force
 from shared.http.access import Access
+from shared.http.dependencies import id_path
 from shared.http.etags import IfMatch, RequiredIfMatch
 from shared.http.paging import CurrentPager, Page
-from shared.http.router import id_path, new_router
+from shared.http.route import WorkRoute
 from shared.http.views import SubjectOut
 from shared.http.withheld import WithheldOut
 from shared.kernel.actor import Role, Scope, Subject
 
-router = new_router("members", "/endings", REGISTRAR)
-of_members = new_router("members", "/members", REGISTRAR_OF_PUBLIC)
+router = APIRouter(prefix="/v1/endings", tags=["members"], route_class=WorkRoute)
+of_members = APIRouter(prefix="/v1/members", tags=["members"], route_class=WorkRoute)
 
 EndingId = Annotated[str, id_path("end")]
 CONCERNED = Access(scope=Scope.ALL)
 VISIBLE = Access(roles=frozenset({Role.REGISTRAR}), scope=Scope.ALL, former=True)
 
 
-@router.get("", VISIBLE, summary="Mergers and dissolutions")
+@router.get("", dependencies=[Depends(VISIBLE)], summary="Mergers and dissolutions")
 async def list_endings(desk: CurrentDesk, pager: CurrentPager) -> Page[EndingOut]:
     """Latest first. Units see those that concern them, as the unit that ceases or as its successor."""
     four_eyes = (await rulebook_in_force(desk.reading)).has_four_eyes
@@ -61,7 +63,7 @@ async def list_endings(desk: CurrentDesk, pager: CurrentPager) -> Page[EndingOut
     )
 
 
-@router.get("/{ending_id}", VISIBLE, summary="A merger or dissolution")
+@router.get("/{ending_id}", dependencies=[Depends(VISIBLE)], summary="A merger or dissolution")
 async def read_ending(ending_id: EndingId, desk: CurrentDesk) -> EndingOut:
     """The evidence, the objections, and what it waits for."""
     row = await store.get_ending(desk.reading, ending_id, desk.actor.member_id)
@@ -69,7 +71,11 @@ async def read_ending(ending_id: EndingId, desk: CurrentDesk) -> EndingOut:
     return _shown(row, desk, has_four_eyes=four_eyes)
 
 
-@router.post("/{ending_id}/confirmation", summary="Confirm a merger or dissolution")
+@router.post(
+    "/{ending_id}/confirmation",
+    dependencies=[Depends(REGISTRAR)],
+    summary="Confirm a merger or dissolution",
+)
 async def confirm_ending(
     ending_id: EndingId, desk: CurrentDesk, body: ConfirmEnding | None = None
 ) -> EndingOut:
@@ -82,7 +88,11 @@ async def confirm_ending(
     return await read_ending(ending_id, desk)
 
 
-@router.post("/{ending_id}/objection", CONCERNED, summary="Object to a merger or dissolution")
+@router.post(
+    "/{ending_id}/objection",
+    dependencies=[Depends(CONCERNED)],
+    summary="Object to a merger or dissolution",
+)
 async def object_to_ending(
     ending_id: EndingId, body: ObjectToEnding, desk: CurrentDesk
 ) -> EndingOut:
@@ -94,6 +104,7 @@ async def object_to_ending(
 
 @router.post(
     "/{ending_id}/reversal",
+    dependencies=[Depends(REGISTRAR)],
     summary="Put right a merger or dissolution that took effect by mistake",
 )
 async def reverse_ending(ending_id: EndingId, body: ReverseEnding, desk: CurrentDesk) -> EndingOut:
@@ -103,7 +114,9 @@ async def reverse_ending(ending_id: EndingId, body: ReverseEnding, desk: Current
 
 
 @of_members.post(
-    "/{member_id}/withdrawal", FORMER_OR_OWN_REPRESENTATIVE, summary="Withdraw from the convention"
+    "/{member_id}/withdrawal",
+    dependencies=[Depends(FORMER_OR_OWN_REPRESENTATIVE)],
+    summary="Withdraw from the convention",
 )
 async def withdraw(
     member_id: MemberId, expected: IfMatch, desk: CurrentDesk, body: Withdraw | None = None
@@ -119,7 +132,9 @@ async def withdraw(
 
 
 @of_members.delete(
-    "/{member_id}/withdrawal", FORMER_OR_OWN_REPRESENTATIVE, summary="Retract a withdrawal"
+    "/{member_id}/withdrawal",
+    dependencies=[Depends(FORMER_OR_OWN_REPRESENTATIVE)],
+    summary="Retract a withdrawal",
 )
 async def retract_withdrawal(
     member_id: MemberId, expected: IfMatch, desk: CurrentDesk
@@ -129,7 +144,11 @@ async def retract_withdrawal(
     return await desk.member(member_id)
 
 
-@of_members.post("/{member_id}/merger", summary="Merge a unit into another member")
+@of_members.post(
+    "/{member_id}/merger",
+    dependencies=[Depends(REGISTRAR_OF_PUBLIC)],
+    summary="Merge a unit into another member",
+)
 async def merge_member(
     member_id: MemberId, body: Merge, expected: RequiredIfMatch, desk: CurrentDesk
 ) -> MemberOut:
@@ -142,7 +161,9 @@ async def merge_member(
     return await desk.member(member_id)
 
 
-@of_members.delete("/{member_id}/merger", summary="Retract a merger")
+@of_members.delete(
+    "/{member_id}/merger", dependencies=[Depends(REGISTRAR_OF_PUBLIC)], summary="Retract a merger"
+)
 async def retract_merger(
     member_id: MemberId, expected: RequiredIfMatch, desk: CurrentDesk
 ) -> MemberOut:
@@ -151,7 +172,11 @@ async def retract_merger(
     return await desk.member(member_id)
 
 
-@of_members.post("/{member_id}/dissolution", summary="Record the dissolution of a unit")
+@of_members.post(
+    "/{member_id}/dissolution",
+    dependencies=[Depends(REGISTRAR_OF_PUBLIC)],
+    summary="Record the dissolution of a unit",
+)
 async def dissolve_member(
     member_id: MemberId, body: Dissolve, expected: RequiredIfMatch, desk: CurrentDesk
 ) -> MemberOut:
@@ -164,7 +189,11 @@ async def dissolve_member(
     return await desk.member(member_id)
 
 
-@of_members.delete("/{member_id}/dissolution", summary="Retract a dissolution")
+@of_members.delete(
+    "/{member_id}/dissolution",
+    dependencies=[Depends(REGISTRAR_OF_PUBLIC)],
+    summary="Retract a dissolution",
+)
 async def retract_dissolution(
     member_id: MemberId, expected: RequiredIfMatch, desk: CurrentDesk
 ) -> MemberOut:
@@ -173,7 +202,11 @@ async def retract_dissolution(
     return await desk.member(member_id)
 
 
-@of_members.post("/{member_id}/written-withdrawal", summary="Record a withdrawal by letter")
+@of_members.post(
+    "/{member_id}/written-withdrawal",
+    dependencies=[Depends(REGISTRAR_OF_PUBLIC)],
+    summary="Record a withdrawal by letter",
+)
 async def record_withdrawal(
     member_id: MemberId, body: RecordWithdrawal, expected: RequiredIfMatch, desk: CurrentDesk
 ) -> MemberOut:
@@ -187,7 +220,9 @@ async def record_withdrawal(
 
 
 @of_members.delete(
-    "/{member_id}/written-withdrawal", summary="Retract a withdrawal that a registrar recorded"
+    "/{member_id}/written-withdrawal",
+    dependencies=[Depends(REGISTRAR_OF_PUBLIC)],
+    summary="Retract a withdrawal that a registrar recorded",
 )
 async def retract_recorded_withdrawal(
     member_id: MemberId, expected: RequiredIfMatch, desk: CurrentDesk

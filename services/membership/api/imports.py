@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from datetime import date, datetime
 from typing import Annotated, Any, Literal
 
-from fastapi import Depends, Query, Request
+from fastapi import APIRouter, Depends, Query, Request
 from pydantic import Field
 from sqlalchemy import Row
 
@@ -16,12 +16,15 @@ from services.membership.store import queries
 from services.membership.usecases import imports as usecases
 from services.membership.usecases.imports import CSV
 from services.membership.usecases.workbooks import XLSX
-from shared.http.declarations import RawBody
+from shared.http.bodies import BodyRule
+from shared.http.dependencies import id_path
 from shared.http.paging import CurrentPager, Page
-from shared.http.router import id_path, new_router
+from shared.http.route import WorkRoute
 from shared.http.views import SubjectOut, View
 
-router = new_router("imports", "/imports", REGISTRAR)
+router = APIRouter(
+    prefix="/v1/imports", tags=["imports"], dependencies=[Depends(REGISTRAR)], route_class=WorkRoute
+)
 
 ImportId = Annotated[str, id_path("imp")]
 
@@ -131,7 +134,7 @@ class ImportRowOut(View):
 @router.post(
     "",
     status_code=202,
-    dependencies=[Depends(RawBody(*FILE_TYPES, limit=FILE_BYTES))],
+    dependencies=[Depends(BodyRule(FILE_BYTES, FILE_TYPES))],
     summary="Import a member list",
     openapi_extra={
         "requestBody": {

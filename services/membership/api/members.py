@@ -2,7 +2,7 @@
 
 from typing import Annotated, Any
 
-from fastapi import Depends, Path, Query, Response
+from fastapi import APIRouter, Depends, Path, Query, Response
 
 from services.membership.api.desk import CurrentDesk
 from services.membership.api.routing import (
@@ -24,15 +24,15 @@ from services.membership.usecases import members as usecases
 from shared.contracts.base import SectorKey
 from shared.db.rulebooks import rulebook_in_force
 from shared.http.access import RoleMissing
-from shared.http.declarations import ReleasedColumns
 from shared.http.etags import RequiredIfMatch
 from shared.http.files import BYTES, FILE_RESPONSE, download_headers
 from shared.http.paging import CurrentPager
-from shared.http.router import new_router
+from shared.http.route import WorkRoute
 from shared.http.strict import Day, Line
+from shared.http.tables import ReleasedColumns
 from shared.kernel.actor import Role
 
-router = new_router("members", "/members", VISIBLE, unchanged_while=register.REVISION)
+router = APIRouter(prefix="/v1/members", tags=["members"], route_class=WorkRoute)
 
 COLUMNS = (
     "legal_name_zh",
@@ -48,8 +48,8 @@ COLUMNS = (
 
 @router.get(
     "",
+    dependencies=[Depends(VISIBLE), Depends(ReleasedColumns(*COLUMNS))],
     summary="The register of members",
-    dependencies=[Depends(ReleasedColumns(*COLUMNS))],
 )
 async def list_members(
     desk: CurrentDesk,
@@ -102,13 +102,13 @@ async def list_members(
     return MembersOut(items=page.items, next_cursor=page.next_cursor, total=total)
 
 
-@router.get("/{member_id}", summary="A unit on the register")
+@router.get("/{member_id}", dependencies=[Depends(VISIBLE)], summary="A unit on the register")
 async def read_member(member_id: MemberId, desk: CurrentDesk) -> MemberOut:
     """Everyone sees the public fields. Only the unit's own representatives and the registrar see `details`."""
     return await desk.member(member_id)
 
 
-@router.get("/{member_id}/history", summary="A unit's history")
+@router.get("/{member_id}/history", dependencies=[Depends(VISIBLE)], summary="A unit's history")
 async def read_member_history(member_id: MemberId, desk: CurrentDesk) -> MemberHistoryOut:
     """Names and periods. Only the unit itself and the registrar see why a period ended."""
     return await desk.history(member_id)
@@ -116,7 +116,7 @@ async def read_member_history(member_id: MemberId, desk: CurrentDesk) -> MemberH
 
 @router.get(
     "/{member_id}/changes/{register_version}/original",
-    OWN_OR_REGISTRAR,
+    dependencies=[Depends(OWN_OR_REGISTRAR)],
     summary="A change of the register, for the public log",
     response_class=Response,
     responses=FILE_RESPONSE,
@@ -135,7 +135,9 @@ async def read_original_change(
     return Response(content, media_type=BYTES, headers=headers)
 
 
-@router.patch("/{member_id}", OWN_OR_REGISTRAR, summary="Change particulars")
+@router.patch(
+    "/{member_id}", dependencies=[Depends(OWN_OR_REGISTRAR)], summary="Change particulars"
+)
 async def change_particulars(
     member_id: MemberId, body: ChangeParticulars, expected: RequiredIfMatch, desk: CurrentDesk
 ) -> MemberOut:

@@ -3,7 +3,7 @@
 from datetime import date, datetime
 from typing import Annotated, Literal
 
-from fastapi import Query
+from fastapi import APIRouter, Depends, Query
 from pydantic import Field
 
 from services.membership.api.desk import CurrentDesk
@@ -12,12 +12,12 @@ from services.membership.domain.register import why_empty
 from services.membership.store import movements, queries, register
 from shared.http.access import SIGNED_IN
 from shared.http.paging import CurrentPager, Page
-from shared.http.router import new_router
+from shared.http.route import WorkRoute
 from shared.http.strict import Day
 from shared.http.views import View
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
 
-router = new_router("register", "/register", VISIBLE, unchanged_while=register.REVISION)
+router = APIRouter(prefix="/v1/register", tags=["register"], route_class=WorkRoute)
 
 
 class RegisterOut(View):
@@ -75,7 +75,7 @@ class CallerOut(View):
     ]
 
 
-@router.get("", summary="Summary of the register")
+@router.get("", dependencies=[Depends(VISIBLE)], summary="Summary of the register")
 async def read_register(
     desk: CurrentDesk,
     as_of: Annotated[
@@ -98,14 +98,14 @@ async def read_register(
     )
 
 
-@router.get("/growth", summary="Members over the years")
+@router.get("/growth", dependencies=[Depends(VISIBLE)], summary="Members over the years")
 async def read_growth(desk: CurrentDesk) -> GrowthOut:
     """The number of members at the end of each day on which it changed, as known now."""
     rows = await desk.reading.rows(register.GROWTH)
     return GrowthOut(points=[PointOut(on=row.on, members_count=row.members_count) for row in rows])
 
 
-@router.get("/movements", summary="Changes of the register")
+@router.get("/movements", dependencies=[Depends(VISIBLE)], summary="Changes of the register")
 async def list_movements(
     desk: CurrentDesk,
     pager: CurrentPager,
@@ -126,7 +126,9 @@ async def list_movements(
     )
 
 
-@router.get("/caller", SIGNED_IN, summary="Whether the association knows you")
+@router.get(
+    "/caller", dependencies=[Depends(SIGNED_IN)], summary="Whether the association knows you"
+)
 async def read_caller(desk: CurrentDesk) -> CallerOut:
     """Sign-in by e-mail asks this if strangers want very many codes. People whom the association knows still get theirs."""
     return CallerOut(is_known=await queries.is_known(desk.reading, desk.actor))

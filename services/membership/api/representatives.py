@@ -2,6 +2,8 @@
 
 from typing import Annotated, Any
 
+from fastapi import APIRouter, Depends
+
 from services.membership.api.desk import CurrentDesk
 from services.membership.api.routing import (
     OWN_OR_REGISTRAR,
@@ -26,12 +28,13 @@ from services.membership.usecases import claim_codes
 from services.membership.usecases import representatives as usecases
 from shared.db.rows import from_row
 from shared.http.access import SIGNED_IN
+from shared.http.dependencies import id_path
 from shared.http.etags import IfMatch
 from shared.http.paging import CurrentPager, Page
-from shared.http.router import id_path, new_router
+from shared.http.route import WorkRoute
 from shared.http.views import SubjectOut
 
-router = new_router("representatives", allowed=OWN_REPRESENTATIVE)
+router = APIRouter(prefix="/v1", tags=["representatives"], route_class=WorkRoute)
 
 OF_MEMBER = "/members/{member_id}/representatives"
 INVITATIONS = "/members/{member_id}/invitations"
@@ -40,7 +43,9 @@ RepresentativeId = Annotated[str, id_path("rep")]
 InvitationId = Annotated[str, id_path("inv")]
 
 
-@router.get(OF_MEMBER, OWN_OR_REGISTRAR, summary="A member's representatives")
+@router.get(
+    OF_MEMBER, dependencies=[Depends(OWN_OR_REGISTRAR)], summary="A member's representatives"
+)
 async def list_representatives(
     member_id: MemberId, desk: CurrentDesk, pager: CurrentPager
 ) -> Page[RepresentativeOut]:
@@ -56,7 +61,11 @@ async def list_representatives(
     )
 
 
-@router.get(f"{OF_MEMBER}/{{representative_id}}", OWN_OR_REGISTRAR, summary="A representative")
+@router.get(
+    f"{OF_MEMBER}/{{representative_id}}",
+    dependencies=[Depends(OWN_OR_REGISTRAR)],
+    summary="A representative",
+)
 async def read_representative(
     member_id: MemberId, representative_id: RepresentativeId, desk: CurrentDesk
 ) -> RepresentativeOut:
@@ -67,7 +76,7 @@ async def read_representative(
     return desk.representative(member, usecases.mandate_of(member, representative_id), row.now)
 
 
-@router.get("/mandates", SIGNED_IN, summary="Members you can act for")
+@router.get("/mandates", dependencies=[Depends(SIGNED_IN)], summary="Members you can act for")
 async def list_mandates(desk: CurrentDesk, pager: CurrentPager) -> Page[MandateOut]:
     """Your valid mandates. If you have several, name the member for which you act in the header `Gongyue-Member`."""
     return await pager.page(
@@ -75,7 +84,12 @@ async def list_mandates(desk: CurrentDesk, pager: CurrentPager) -> Page[MandateO
     )
 
 
-@router.post(INVITATIONS, status_code=201, summary="Invite a representative")
+@router.post(
+    INVITATIONS,
+    dependencies=[Depends(OWN_REPRESENTATIVE)],
+    status_code=201,
+    summary="Invite a representative",
+)
 async def invite_representative(
     member_id: MemberId, body: InviteRepresentative, desk: CurrentDesk
 ) -> InvitationOut:
@@ -87,7 +101,7 @@ async def invite_representative(
     return desk.created(desk.once(_invitation(invitation, desk.url, code)))
 
 
-@router.get(INVITATIONS, summary="Open invitations")
+@router.get(INVITATIONS, dependencies=[Depends(OWN_REPRESENTATIVE)], summary="Open invitations")
 async def list_invitations(
     member_id: MemberId, desk: CurrentDesk, pager: CurrentPager
 ) -> Page[InvitationOut]:
@@ -101,7 +115,10 @@ async def list_invitations(
 
 
 @router.delete(
-    f"{INVITATIONS}/{{invitation_id}}", status_code=204, summary="Withdraw an invitation"
+    f"{INVITATIONS}/{{invitation_id}}",
+    dependencies=[Depends(OWN_REPRESENTATIVE)],
+    status_code=204,
+    summary="Withdraw an invitation",
 )
 async def withdraw_invitation(
     member_id: MemberId, invitation_id: InvitationId, desk: CurrentDesk
@@ -110,7 +127,12 @@ async def withdraw_invitation(
     await store.withdraw_invitation(desk.work, member_id, invitation_id)
 
 
-@router.post(OF_MEMBER, status_code=201, summary="Appoint a representative")
+@router.post(
+    OF_MEMBER,
+    dependencies=[Depends(OWN_REPRESENTATIVE)],
+    status_code=201,
+    summary="Appoint a representative",
+)
 async def appoint_representative(
     member_id: MemberId, body: AppointRepresentative, expected: IfMatch, desk: CurrentDesk
 ) -> RepresentativeOut:
@@ -125,7 +147,11 @@ async def appoint_representative(
     return desk.representative(member, mandate, created=True)
 
 
-@router.post(f"{OF_MEMBER}/{{representative_id}}/removal", summary="Remove a representative")
+@router.post(
+    f"{OF_MEMBER}/{{representative_id}}/removal",
+    dependencies=[Depends(OWN_REPRESENTATIVE)],
+    summary="Remove a representative",
+)
 async def remove_representative(
     member_id: MemberId, representative_id: RepresentativeId, expected: IfMatch, desk: CurrentDesk
 ) -> RepresentativeOut:
@@ -138,7 +164,7 @@ async def remove_representative(
 
 @router.post(
     f"{OF_MEMBER}/{{representative_id}}/revocation",
-    REGISTRAR_OF_PUBLIC,
+    dependencies=[Depends(REGISTRAR_OF_PUBLIC)],
     summary="End the mandate of a person who has left",
 )
 async def revoke_representative(
@@ -158,7 +184,11 @@ async def revoke_representative(
     return desk.representative(member, mandate)
 
 
-@router.post("/members/{member_id}/takeover", summary="Keep what a predecessor has left")
+@router.post(
+    "/members/{member_id}/takeover",
+    dependencies=[Depends(OWN_REPRESENTATIVE)],
+    summary="Keep what a predecessor has left",
+)
 async def complete_takeover(member_id: MemberId, expected: IfMatch, desk: CurrentDesk) -> MemberOut:
     """For a new legal representative. The other representatives, invitations, the contact address and webhooks go on after a handover.
 

@@ -4,7 +4,7 @@ from dataclasses import replace
 from typing import Annotated
 
 from shared.http.access import Access
-from shared.http.router import id_path
+from shared.http.dependencies import id_path
 from shared.kernel.actor import Role, Scope
 
 MemberId = Annotated[str, id_path("mem")]

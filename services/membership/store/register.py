@@ -109,16 +109,12 @@ _LOCK = (
     .values(revision=register_head.c.revision + 1)
     .returning(register_head.c.version, register_head.c.head)
 )
+"""During an upgrade, processes of earlier releases keep their responses until ``revision`` changes."""
+
 _CREATE = insert(register_head).values(only=True).on_conflict_do_nothing()
 _RULEBOOK = (
     select(func.max(rulebooks.c.version)).where(rulebooks.c.in_force_at <= NOW).scalar_subquery()
 )
-REVISION = select(
-    func.coalesce(select(register_head.c.revision).scalar_subquery(), 0).label("revision"),
-    TODAY.label("today"),
-    _RULEBOOK.label("rulebook_version"),
-)
-"""What the public sees of the members changes only with these."""
 
 _CHANGE = text(
     """

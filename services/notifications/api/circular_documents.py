@@ -2,7 +2,7 @@
 
 from typing import Annotated, Literal
 
-from fastapi import Depends, Query, Request, Response
+from fastapi import APIRouter, Depends, Query, Request, Response
 
 from services.notifications.api.circulars import READERS, CircularId
 from services.notifications.api.desk import CurrentDesk
@@ -11,10 +11,10 @@ from services.notifications.store import queries
 from services.notifications.store.tables import circular_chunks
 from services.notifications.usecases import circulars as usecases
 from shared.http.access import role
-from shared.http.declarations import RawBody
+from shared.http.bodies import BodyRule, CurrentUpload
+from shared.http.dependencies import id_path
 from shared.http.files import FILE_BODY, FILE_RESPONSE, download
-from shared.http.route import CurrentUpload
-from shared.http.router import id_path, new_router
+from shared.http.route import WorkRoute
 from shared.http.strict import Line
 from shared.http.views import View, shown
 from shared.kernel.actor import Role
@@ -22,7 +22,9 @@ from shared.kernel.actor import Role
 MOST_BYTES = 20 * 1024 * 1024
 WRITERS = role(Role.SECRETARY)
 
-router = new_router("Write circulars", "/circulars/{circular_id}/documents", READERS)
+router = APIRouter(
+    prefix="/v1/circulars/{circular_id}/documents", tags=["Write circulars"], route_class=WorkRoute
+)
 
 DocumentId = Annotated[str, id_path("doc")]
 
@@ -55,9 +57,8 @@ class CircularDocumentsOut(View):
 
 @router.post(
     "",
-    WRITERS,
+    dependencies=[Depends(WRITERS), Depends(BodyRule(MOST_BYTES, media_types=(), spooled=True))],
     status_code=201,
-    dependencies=[Depends(RawBody(limit=MOST_BYTES, spooled=True))],
     openapi_extra=FILE_BODY,
     summary="Add a document to a circular",
 )
@@ -72,7 +73,7 @@ async def add_circular_document(
     return CircularDocumentOut.from_row(row, object="circular_document")
 
 
-@router.get("", summary="A circular's documents")
+@router.get("", dependencies=[Depends(READERS)], summary="A circular's documents")
 async def list_circular_documents(
     circular_id: CircularId, desk: CurrentDesk
 ) -> CircularDocumentsOut:
@@ -88,6 +89,7 @@ async def list_circular_documents(
 
 @router.get(
     "/{id}",
+    dependencies=[Depends(READERS)],
     summary="Download a document of a circular",
     response_class=Response,
     responses=FILE_RESPONSE,
@@ -101,7 +103,12 @@ async def download_circular_document(
     return download(request.app.state.database, circular_chunks, id, row.size, row.title)
 
 
-@router.delete("/{id}", WRITERS, status_code=204, summary="Delete a document of a draft")
+@router.delete(
+    "/{id}",
+    dependencies=[Depends(WRITERS)],
+    status_code=204,
+    summary="Delete a document of a draft",
+)
 async def delete_circular_document(
     circular_id: CircularId, id: DocumentId, desk: CurrentDesk
 ) -> None:

@@ -2,7 +2,7 @@
 
 from typing import Annotated
 
-from fastapi import Depends, Query, Request
+from fastapi import APIRouter, Depends, Query, Request
 
 from services.notifications.api.desk import CurrentDesk
 from services.notifications.api.routing import OWNERS, EndpointId
@@ -19,9 +19,10 @@ from services.notifications.usecases import deliveries as usecases
 from services.notifications.usecases.endpoints import enable_address
 from shared.db.rows import from_row
 from shared.http.access import role
-from shared.http.declarations import RawBody
+from shared.http.bodies import BodyRule
+from shared.http.dependencies import id_path
 from shared.http.paging import DEFAULT_LIMIT, MOST, CurrentPager, Page
-from shared.http.router import id_path, new_router
+from shared.http.route import WorkRoute
 from shared.kernel.actor import Role
 from shared.kernel.ids import ID_DIGITS, id_pattern
 
@@ -31,13 +32,15 @@ FIRST = f"whm_{'0' * ID_DIGITS}"
 WATCHERS = role(Role.OPERATOR, Role.SECRETARY, Role.REGISTRAR)
 """The secretary sends notices, the registrar asks members for another address, and the operator mends the mail server."""
 
-router = new_router("Read the webhook delivery log", allowed=OWNERS)
+router = APIRouter(prefix="/v1", tags=["Read the webhook delivery log"], route_class=WorkRoute)
 
 DeliveryId = Annotated[str, id_path("dlv")]
 
 
 @router.get(
-    "/webhook-endpoints/{endpoint_id}/deliveries", summary="An endpoint's deliveries, latest first"
+    "/webhook-endpoints/{endpoint_id}/deliveries",
+    dependencies=[Depends(OWNERS)],
+    summary="An endpoint's deliveries, latest first",
 )
 async def list_deliveries(
     endpoint_id: EndpointId,
@@ -65,7 +68,10 @@ async def list_deliveries(
 
 
 @router.post(
-    "/deliveries/{delivery_id}/redelivery", status_code=202, summary="Send a webhook again"
+    "/deliveries/{delivery_id}/redelivery",
+    dependencies=[Depends(OWNERS)],
+    status_code=202,
+    summary="Send a webhook again",
 )
 async def redeliver(delivery_id: DeliveryId, desk: CurrentDesk) -> DeliveryOut:
     """It has the same `webhook-id` as before. A webhook that waits for its next attempt is sent now, unless it is an ownership check."""
@@ -75,7 +81,9 @@ async def redeliver(delivery_id: DeliveryId, desk: CurrentDesk) -> DeliveryOut:
     return DeliveryOut.of(row, desk.url)
 
 
-@router.get("/events", summary="Read events instead of receiving them")
+@router.get(
+    "/events", dependencies=[Depends(OWNERS)], summary="Read events instead of receiving them"
+)
 async def list_events(
     desk: CurrentDesk,
     after: Annotated[
@@ -98,7 +106,11 @@ async def list_events(
     return EventsOut.of(messages, after, desk.own_member, desk.url)
 
 
-@router.get("/receivers", WATCHERS, summary="How deliveries succeed at each endpoint")
+@router.get(
+    "/receivers",
+    dependencies=[Depends(WATCHERS)],
+    summary="How deliveries succeed at each endpoint",
+)
 async def list_receivers(
     desk: CurrentDesk,
     pager: CurrentPager,
@@ -110,7 +122,11 @@ async def list_receivers(
     return await pager.page(desk.reading, log.receivers(only_failing=failing), ReceiverOut.of)
 
 
-@router.get("/receivers/{endpoint_id}", WATCHERS, summary="How deliveries succeed at one endpoint")
+@router.get(
+    "/receivers/{endpoint_id}",
+    dependencies=[Depends(WATCHERS)],
+    summary="How deliveries succeed at one endpoint",
+)
 async def read_receiver(endpoint_id: EndpointId, desk: CurrentDesk) -> ReceiverOut:
     """A webhook endpoint or the contact address of a member."""
     return ReceiverOut.of(await log.get_receiver(desk.reading, endpoint_id))
@@ -118,7 +134,7 @@ async def read_receiver(endpoint_id: EndpointId, desk: CurrentDesk) -> ReceiverO
 
 @router.post(
     "/receivers/{endpoint_id}/enabling",
-    WATCHERS,
+    dependencies=[Depends(WATCHERS)],
     summary="Send e-mail to a contact address again",
 )
 async def enable_receiver(endpoint_id: EndpointId, desk: CurrentDesk) -> ReceiverOut:
@@ -132,10 +148,9 @@ async def enable_receiver(endpoint_id: EndpointId, desk: CurrentDesk) -> Receive
 
 @router.post(
     "/receivers/bounces",
-    role(Role.OPERATOR),
+    dependencies=[Depends(role(Role.OPERATOR)), Depends(BodyRule(BOUNCE_BYTES, media_types=()))],
     status_code=204,
     summary="Report an e-mail that came back",
-    dependencies=[Depends(RawBody(limit=BOUNCE_BYTES))],
 )
 async def take_bounce(desk: CurrentDesk, request: Request) -> None:
     """Let your mail server send its delivery reports here (RFC 3464).
@@ -145,7 +160,11 @@ async def take_bounce(desk: CurrentDesk, request: Request) -> None:
     await usecases.take_bounce(desk.work, await request.body())
 
 
-@router.get("/deliveries/{delivery_id}", summary="A delivery with every attempt")
+@router.get(
+    "/deliveries/{delivery_id}",
+    dependencies=[Depends(OWNERS)],
+    summary="A delivery with every attempt",
+)
 async def read_delivery(delivery_id: DeliveryId, desk: CurrentDesk) -> DeliveryDetailOut:
     """The request body, and the result of each attempt.
 

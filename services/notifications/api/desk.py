@@ -2,6 +2,7 @@
 
 from typing import Annotated, Any
 
+from fastapi import Depends
 from sqlalchemy import Row
 
 from services.notifications.api.schemas.circulars import CircularOut, ListedCircularOut
@@ -16,7 +17,6 @@ from services.notifications.settings import NotificationsSettings
 from services.notifications.usecases.endpoints import Issued
 from shared.db.rows import from_row
 from shared.http.desk import Desk
-from shared.http.parameters import FromRequest
 from shared.kernel.actor import Role
 
 
@@ -70,4 +70,4 @@ class NotificationsDesk(Desk):
         return self.once(self.versioned(shown, issued.endpoint.version))
 
 
-CurrentDesk = Annotated[NotificationsDesk, FromRequest(NotificationsDesk)]
+CurrentDesk = Annotated[NotificationsDesk, Depends(NotificationsDesk.of_request)]

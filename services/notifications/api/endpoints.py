@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from fastapi import Depends
+from fastapi import APIRouter, Depends
 
 from services.notifications.api.desk import CurrentDesk
 from services.notifications.api.routing import OWNERS, EndpointId
@@ -22,14 +22,19 @@ from services.notifications.domain.notice import CIRCULAR_ISSUED
 from services.notifications.store import endpoints as store
 from services.notifications.usecases import endpoints
 from shared.db.rows import from_row
-from shared.http.declarations import Quota
 from shared.http.etags import IfMatch
 from shared.http.paging import CurrentPager, Page
-from shared.http.router import new_router
+from shared.http.route import WorkRoute
+from shared.http.throttling import Quota
 
 CHECKED: dict[int | str, dict[str, Any]] = {429: {"description": "Too many ownership checks"}}
 
-router = new_router("Manage webhook endpoints", "/webhook-endpoints", OWNERS)
+router = APIRouter(
+    prefix="/v1/webhook-endpoints",
+    tags=["Manage webhook endpoints"],
+    dependencies=[Depends(OWNERS)],
+    route_class=WorkRoute,
+)
 
 
 @router.post("", status_code=201, summary="Register an endpoint", responses=CHECKED)

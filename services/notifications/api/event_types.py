@@ -1,13 +1,20 @@
 """``/v1/event-types``: the types of webhooks."""
 
+from fastapi import APIRouter, Depends
+
 from services.notifications.api.desk import CurrentDesk
 from services.notifications.api.schemas.event_types import EventTypeOut
 from services.notifications.wording.templates import EVENT_TYPES
 from shared.http.access import PUBLIC_ACCESS
 from shared.http.paging import Page
-from shared.http.router import new_router
+from shared.http.route import WorkRoute
 
-router = new_router("Read the types of webhooks", allowed=PUBLIC_ACCESS)
+router = APIRouter(
+    prefix="/v1",
+    tags=["Read the types of webhooks"],
+    dependencies=[Depends(PUBLIC_ACCESS)],
+    route_class=WorkRoute,
+)
 
 
 @router.get("/event-types", summary="All types of webhooks")

@@ -4,18 +4,23 @@ from collections.abc import Sequence
 from typing import Any
 from xml.etree import ElementTree
 
-from fastapi import Response
+from fastapi import APIRouter, Depends, Response
 
 from services.notifications.api.desk import CurrentDesk
 from services.notifications.store import queries
 from services.notifications.wording.templates import PUBLIC_TYPES
 from shared.http.access import PUBLIC_ACCESS
-from shared.http.router import new_router
+from shared.http.route import WorkRoute
 
 ATOM = "http://www.w3.org/2005/Atom"
 MEDIA_TYPE = "application/atom+xml"
 
-router = new_router("Follow what is published", allowed=PUBLIC_ACCESS)
+router = APIRouter(
+    prefix="/v1",
+    tags=["Follow what is published"],
+    dependencies=[Depends(PUBLIC_ACCESS)],
+    route_class=WorkRoute,
+)
 
 
 @router.get(

@@ -2,7 +2,7 @@
 
 from typing import Annotated, Any
 
-from fastapi import Depends, Query
+from fastapi import APIRouter, Depends, Query
 
 from services.notifications.api.desk import CurrentDesk
 from services.notifications.api.schemas.addressees import (
@@ -14,14 +14,18 @@ from services.notifications.store import addressees
 from services.notifications.store.addressees import Acknowledgements
 from services.notifications.wording.templates import OPEN_TYPES
 from shared.http.access import role
-from shared.http.declarations import ReleasedColumns
+from shared.http.dependencies import id_path
 from shared.http.paging import CurrentPager, Page
-from shared.http.router import id_path, new_router
+from shared.http.route import WorkRoute
 from shared.http.strict import Line
+from shared.http.tables import ReleasedColumns
 from shared.kernel.actor import Role
 
-router = new_router(
-    "See who has received and acknowledged notices", "/notices", role(Role.SECRETARY)
+router = APIRouter(
+    prefix="/v1/notices",
+    tags=["See who has received and acknowledged notices"],
+    dependencies=[Depends(role(Role.SECRETARY))],
+    route_class=WorkRoute,
 )
 
 NoticeId = Annotated[str, id_path("ntc")]

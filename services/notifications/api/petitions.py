@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from typing import Annotated, Any
 
-from fastapi import Query
+from fastapi import APIRouter, Depends, Query
 
 from services.notifications.api.desk import CurrentDesk, NotificationsDesk
 from services.notifications.api.schemas.petitions import (
@@ -19,8 +19,9 @@ from services.notifications.store import petitions as store
 from services.notifications.usecases import petitions
 from shared.db.rows import from_row
 from shared.http.access import Access, role
+from shared.http.dependencies import id_path
 from shared.http.paging import CurrentPager, Page
-from shared.http.router import id_path, new_router
+from shared.http.route import WorkRoute
 from shared.http.strict import Line
 from shared.kernel.actor import Role, Scope
 
@@ -28,7 +29,9 @@ READERS = Access(roles=frozenset({Role.SECRETARY}), scope=Scope.CIRCULARS, forme
 MEMBERS = Access(scope=Scope.CIRCULARS, seen_by=READERS)
 SECRETARY = role(Role.SECRETARY, seen_by=READERS)
 
-router = new_router("Pass on wishes and demands of members", "/petitions", READERS)
+router = APIRouter(
+    prefix="/v1/petitions", tags=["Pass on wishes and demands of members"], route_class=WorkRoute
+)
 
 PetitionId = Annotated[str, id_path("pet")]
 
@@ -37,14 +40,14 @@ def _seen_by(desk: NotificationsDesk) -> dict[str, Any]:
     return {} if desk.is_secretary else {"member_id": desk.own_member}
 
 
-@router.post("", MEMBERS, status_code=201, summary="Submit a petition")
+@router.post("", dependencies=[Depends(MEMBERS)], status_code=201, summary="Submit a petition")
 async def submit_petition(body: SubmitPetition, desk: CurrentDesk) -> PetitionOut:
     """A wish or demand of your unit. The secretary passes it on or answers it, and you get a notice of each step."""
     petition = await petitions.submit_petition(desk.work, desk.actor, body.title, body.text)
     return desk.created(desk.petition(petition))
 
 
-@router.get("", summary="Petitions, the latest first")
+@router.get("", dependencies=[Depends(READERS)], summary="Petitions, the latest first")
 async def list_petitions(
     desk: CurrentDesk,
     pager: CurrentPager,
@@ -64,13 +67,15 @@ async def list_petitions(
     )
 
 
-@router.get("/{petition_id}", summary="One petition")
+@router.get("/{petition_id}", dependencies=[Depends(READERS)], summary="One petition")
 async def read_petition(petition_id: PetitionId, desk: CurrentDesk) -> PetitionOut:
     """With every step of the organ."""
     return desk.petition(await store.get_petition(desk.reading, id=petition_id, **_seen_by(desk)))
 
 
-@router.post("/forwarding", SECRETARY, summary="Record that petitions were forwarded")
+@router.post(
+    "/forwarding", dependencies=[Depends(SECRETARY)], summary="Record that petitions were forwarded"
+)
 async def forward_petitions(body: ForwardPetitions, desk: CurrentDesk) -> PetitionsOut:
     """Petitions about the same subject can be forwarded together, also several times."""
     step = Step(
@@ -84,7 +89,7 @@ async def forward_petitions(body: ForwardPetitions, desk: CurrentDesk) -> Petiti
     return await _taken(body.petitions, step, desk)
 
 
-@router.post("/answer", SECRETARY, summary="Answer petitions")
+@router.post("/answer", dependencies=[Depends(SECRETARY)], summary="Answer petitions")
 async def answer_petitions(body: AnswerPetitions, desk: CurrentDesk) -> PetitionsOut:
     """The answer is final. All named petitions get the same one."""
     step = Step(kind=StepKind.ANSWER, at=desk.work.now, by=desk.own_subject, text=body.text)

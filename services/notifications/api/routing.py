@@ -3,7 +3,7 @@
 from typing import Annotated
 
 from shared.http.access import Access
-from shared.http.router import id_path
+from shared.http.dependencies import id_path
 from shared.kernel.actor import Scope
 
 OWNERS = Access(scope=Scope.CIRCULARS)

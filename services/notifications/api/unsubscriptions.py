@@ -3,6 +3,7 @@
 from pathlib import Path
 from typing import Annotated, Any
 
+from fastapi import APIRouter, Depends
 from fastapi import Path as InPath
 from fastapi.responses import HTMLResponse
 from jinja2 import Environment, FileSystemLoader
@@ -10,7 +11,7 @@ from jinja2 import Environment, FileSystemLoader
 from services.notifications.api.desk import CurrentDesk
 from services.notifications.usecases.unsubscription import Ended, end, ended_by
 from shared.http.access import PUBLIC_ACCESS
-from shared.http.router import new_router
+from shared.http.route import WorkRoute
 
 TEMPLATES = Path(__file__).parents[1] / "templates"
 HEADERS = {
@@ -18,7 +19,12 @@ HEADERS = {
     "Content-Security-Policy": "default-src 'none'; style-src 'self'; form-action 'self'; base-uri 'none'",
 }
 
-router = new_router("Inbox", "/inbox/unsubscriptions", PUBLIC_ACCESS)
+router = APIRouter(
+    prefix="/v1/inbox/unsubscriptions",
+    tags=["Inbox"],
+    dependencies=[Depends(PUBLIC_ACCESS)],
+    route_class=WorkRoute,
+)
 _templates = Environment(loader=FileSystemLoader(TEMPLATES), autoescape=True, trim_blocks=True)
 
 UNKNOWN: dict[int | str, dict[str, Any]] = {

@@ -2,7 +2,7 @@
 
 from typing import Annotated
 
-from fastapi import Path, Query
+from fastapi import APIRouter, Depends, Path, Query
 
 from services.notifications.api.desk import CurrentDesk
 from services.notifications.api.schemas.wordings import OwnWordingOut, SaveWords, WordsOut
@@ -11,11 +11,16 @@ from services.notifications.wording.own_words import rendered
 from services.notifications.wording.templates import TEMPLATES
 from shared.http.access import role
 from shared.http.paging import Page
-from shared.http.router import new_router
+from shared.http.route import WorkRoute
 from shared.kernel.actor import Role
 from shared.kernel.errors import NotFound
 
-router = new_router("Change the words of notices", "/wordings", role(Role.OPERATOR))
+router = APIRouter(
+    prefix="/v1/wordings",
+    tags=["Change the words of notices"],
+    dependencies=[Depends(role(Role.OPERATOR))],
+    route_class=WorkRoute,
+)
 
 Type = Annotated[
     str, Path(max_length=120, description="An event type that `GET /v1/wordings` lists.")

@@ -154,7 +154,7 @@ async def test_read_operations_write_nothing(still: Still) -> None:
 
 
 def test_no_dependency_runs_code_after_the_response() -> None:
-    """FastAPI runs the code after ``yield`` in a dependency only after it has sent the response."""
+    """Without ``scope="function"``, FastAPI runs the code after ``yield`` only after it has sent the response."""
     files = [file for folder in ("services", "shared") for file in (ROOT / folder).rglob("*.py")]
     assert len(files) > 50
     trees = [ast.parse(file.read_text()) for file in files]
@@ -164,10 +164,12 @@ def test_no_dependency_runs_code_after_the_response() -> None:
 def test_dependency_that_yields_is_detected() -> None:
     source = "async def work():\n    yield 1\n\nWork = Annotated[int, Depends(work)]\n"
     assert dependencies_that_yield([ast.parse(source)]) == {"work"}
+    in_time = source.replace("(work)", "(work, scope='function')")
+    assert dependencies_that_yield([ast.parse(in_time)]) == set()
 
 
 def dependencies_that_yield(trees: list[ast.Module]) -> set[str]:
-    """The names of generators that are passed to ``Depends`` or ``Security``."""
+    """The names of generators that are passed to ``Depends`` or ``Security`` without ``scope="function"``."""
     generators, depended = set[str](), set[str]()
     for tree in trees:
         for node in ast.walk(tree):
@@ -175,7 +177,8 @@ def dependencies_that_yield(trees: list[ast.Module]) -> set[str]:
                 if any(isinstance(inner, ast.Yield | ast.YieldFrom) for inner in nodes_of(node)):
                     generators.add(node.name)
             elif isinstance(node, ast.Call) and last_name(node.func) in ("Depends", "Security"):
-                depended |= {last_name(argument) for argument in node.args}
+                is_late = "scope='function'" not in map(ast.unparse, node.keywords)
+                depended |= {last_name(argument) for argument in node.args if is_late}
     return generators & depended
 
 

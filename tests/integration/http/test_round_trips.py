@@ -17,6 +17,10 @@ SEVERAL = {
     # the text or the proposal, then what refers to it
     "amendments.list_collisions": 3,
     "amendments.list_supporters": 2,
+    "amendments.read_article": 2,
+    "amendments.read_article_history": 2,
+    "amendments.read_convention": 2,
+    "amendments.read_redline": 2,
     "amendments.read_founding": 2,
     "amendments.read_proposal_redline": 2,
     "cases.read_supervision_pack": 2,
@@ -62,8 +66,9 @@ SEVERAL = {
     "notifications.read_tile": 2,
     "notifications.read_proof": 3,
     "notifications.read_original": 2,
-    # in a transaction, because they use the rules for acts
-    "cases.list_unanswered": 9,
+    # the whole matter, because the rules for acts say who may read it
+    "cases.list_unanswered": 6,
+    # a POST, so in a transaction
     "cases.read_oversight_answers": 4,
 }
 """The reads that need more than one statement, and how many at most."""
@@ -104,19 +109,17 @@ async def test_most_reads_are_one_statement(world: World) -> None:
     assert {name: n for name, n in found.items() if n > SEVERAL.get(name, 1)} == {}
 
 
-async def test_an_unchanged_convention_is_not_read_again(world: World) -> None:
-    listen(world.database("amendments").engine.sync_engine, "checkout", _watch)
+async def test_an_unchanged_convention_is_not_sent_again(world: World) -> None:
     request = await REQUESTS["amendments", "read_convention"](world)
     etag = (await world.send(request)).headers["etag"]
-    known, count = await _send(world, request, **{"If-None-Match": etag})
+    known, _ = await _send(world, request, **{"If-None-Match": etag})
     assert (known.status_code, known.content, known.headers["etag"]) == (304, b"", etag)
-    assert count <= 1  # none if the service has asked within the last second
     await world.send(await REQUESTS["amendments", "issue_interpretation"](world))
     changed, _ = await _send(world, request, **{"If-None-Match": etag})
     assert changed.status_code == 200
 
 
-async def test_a_kept_response_is_only_for_callers_without_a_token(world: World) -> None:
+async def test_the_public_sees_a_change_at_once_and_never_the_details(world: World) -> None:
     path = f"/v1/members/{world.own}"
     everyone, registrar = world.as_(Who.PUBLIC), world.as_(Who.REGISTRAR)
     public = await everyone.get(path)

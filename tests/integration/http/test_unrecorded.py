@@ -11,7 +11,7 @@ from collections.abc import AsyncIterator
 from dataclasses import replace
 
 import pytest
-from fastapi import APIRouter
+from fastapi import APIRouter, Depends
 from pydantic import SecretStr
 from sqlalchemy import select
 
@@ -19,9 +19,8 @@ from services.membership.service import membership
 from services.membership.settings import MembershipSettings
 from shared.db.event_tables import idempotency_keys, outgoing_events
 from shared.http.access import PUBLIC_ACCESS
-from shared.http.openapi import operation_id
-from shared.http.route import CurrentWork, WorkRoute
-from shared.http.router import access
+from shared.http.dependencies import CurrentWork
+from shared.http.route import WorkRoute
 from shared.messaging.memory import MemoryBus
 from shared.service import Part
 from tests.support.events import an_event
@@ -37,8 +36,7 @@ router = APIRouter(
     prefix="/v1",
     tags=["Tests"],
     route_class=WorkRoute,
-    generate_unique_id_function=operation_id,
-    dependencies=[access(PUBLIC_ACCESS)],
+    dependencies=[Depends(PUBLIC_ACCESS)],
 )
 
 

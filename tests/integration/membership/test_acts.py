@@ -4,12 +4,12 @@ import asyncio
 from dataclasses import replace
 
 import pytest
-from fastapi import Depends
+from fastapi import APIRouter, Depends
 
 from services.membership.api.desk import CurrentDesk
 from shared.http.access import Access
-from shared.http.declarations import Quota
-from shared.http.router import new_router
+from shared.http.route import WorkRoute
+from shared.http.throttling import Quota
 from shared.kernel.actor import Role, Scope
 from shared.messaging.memory import MemoryBus
 from shared.serve import refuse_advanced_clock
@@ -17,7 +17,12 @@ from shared.service import Part, Service
 from tests.integration.membership.office import DAY, Office
 from tests.support.suite import SUITE, running
 
-router = new_router("tests", allowed=Access(scope=Scope.ALL))
+router = APIRouter(
+    prefix="/v1",
+    tags=["tests"],
+    dependencies=[Depends(Access(scope=Scope.ALL))],
+    route_class=WorkRoute,
+)
 
 
 @router.post("/rare", dependencies=[Depends(Quota(per_hour=2))])

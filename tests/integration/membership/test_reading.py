@@ -6,21 +6,22 @@ from contextlib import asynccontextmanager
 from dataclasses import replace
 from typing import Any
 
+from fastapi import APIRouter, Depends
 from sqlalchemy import event, text
 
 from services.membership.api.routing import OWN_REPRESENTATIVE, MemberId
-from shared.http.route import CurrentReading
-from shared.http.router import access, new_router
+from shared.http.dependencies import CurrentReading
+from shared.http.route import WorkRoute
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service
 from tests.integration.membership.office import Office
 from tests.support.suite import RunningApp, running
 
-router = new_router("tests")
+router = APIRouter(prefix="/v1", tags=["tests"], route_class=WorkRoute)
 MEMBER_ID = text("SELECT CAST(:member_id AS text)")
 
 
-@router.get("/members/{member_id}/own", dependencies=[access(OWN_REPRESENTATIVE)])
+@router.get("/members/{member_id}/own", dependencies=[Depends(OWN_REPRESENTATIVE)])
 async def read_own(member_id: MemberId, reading: CurrentReading) -> str:
     """A route that only representatives may read."""
     shown: str = await reading.value(MEMBER_ID, member_id=member_id)

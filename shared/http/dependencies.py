@@ -1,0 +1,59 @@
+"""The dependencies that most routes use: the database session, the caller, the public URL."""
+
+from collections.abc import AsyncIterator
+from typing import Annotated, Any
+
+from fastapi import Depends, Path, Request
+
+from shared.db.wakeups import Topic
+from shared.db.work import Reading, Work
+from shared.kernel.actor import Actor
+from shared.kernel.ids import ID_DIGITS, id_pattern
+
+READING = frozenset({"GET", "HEAD"})
+
+
+async def open_session(request: Request) -> AsyncIterator[Reading]:
+    """A connection for GET, and a transaction for all other methods. It is rolled back if the handler raises."""
+    state = request.app.state
+    if request.method in READING:
+        async with state.database.read() as reading:
+            yield reading
+        return
+    async with state.writers.place(), state.database.begin() as work:
+        work.wakes.add(Topic.TIMERS)  # the request may have set a deadline
+        request.state.work = work
+        yield work
+
+
+CurrentReading = Annotated[Reading, Depends(open_session, scope="function")]
+"""The session of the request. With this scope, FastAPI commits before it sends the response."""
+
+
+async def current_work(session: CurrentReading) -> Work:
+    """The session as a transaction. A route for GET has none."""
+    if not isinstance(session, Work):
+        raise TypeError("a route for GET only reads")
+    return session
+
+
+async def current_actor(request: Request) -> Actor:
+    """The caller, with the member for which the access rule of the route has found a mandate."""
+    actor: Actor = request.state.actor
+    return actor
+
+
+async def public_url(request: Request) -> str:
+    """The address at which callers reach the suite."""
+    url: str = request.app.state.public_url
+    return url
+
+
+CurrentWork = Annotated[Work, Depends(current_work)]
+CurrentActor = Annotated[Actor, Depends(current_actor)]
+PublicUrl = Annotated[str, Depends(public_url)]
+
+
+def id_path(prefix: str) -> Any:
+    """Declares a path parameter that is an identifier with ``prefix``."""
+    return Path(pattern=id_pattern(prefix), examples=[f"{prefix}_{'0' * ID_DIGITS}"])
