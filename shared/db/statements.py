@@ -8,7 +8,7 @@ from functools import lru_cache
 from typing import Any
 
 from asyncpg import InterfaceError, InternalClientError, PostgresError
-from sqlalchemy import Date, Row, Select, bindparam, cast, func, select
+from sqlalchemy import Date, Row, Select, bindparam, cast, func, select, text
 from sqlalchemy.dialects.postgresql.asyncpg import dialect
 from sqlalchemy.engine.result import SimpleResultMetaData
 from sqlalchemy.exc import DBAPIError
@@ -32,7 +32,8 @@ class Prepared:
     """The compiled SQL of a statement, with the converters for its parameters and columns."""
 
     def __init__(self, statement: Any) -> None:
-        compiled = statement.compile(dialect=_DIALECT)
+        clause: Any = text(statement) if isinstance(statement, str) else statement
+        compiled = clause.compile(dialect=_DIALECT)
         written = compiled._process_parameters_for_postcompile(compiled.params)  # expands IN lists
         converters = {**compiled._bind_processors, **written.processors}
         required = {name for name, parameter in compiled.binds.items() if parameter.required}

@@ -86,9 +86,9 @@ def _upsert(table: Table, columns: frozenset[str]) -> Executable:
 
 
 class Reading:
-    """Runs prepared statements. Pass their parameters (``bindparam``) by name.
+    """Runs prepared statements. Pass their parameters (``:name`` or ``bindparam``) by name.
 
-    Statements must be module constants, because they are cached. Write ``= ANY(:values)`` instead of ``IN``.
+    A statement is SQL text, or a module constant of SQLAlchemy, because both are cached. Write ``= ANY(:values)`` instead of ``IN``.
     """
 
     now: datetime | None = None
@@ -97,17 +97,17 @@ class Reading:
         self._driver: Any = connection.driver_connection
         self.zone = zone
 
-    async def rows(self, statement: Executable, /, **values: Any) -> Sequence[Any]:
+    async def rows(self, statement: Executable | str, /, **values: Any) -> Sequence[Any]:
         """Run ``statement`` and return all rows."""
         given = {"now": self.now, "zone": self.zone.key, **values}
         return await prepared(statement).rows(self._driver, given)
 
-    async def row(self, statement: Executable, /, **values: Any) -> Any:
+    async def row(self, statement: Executable | str, /, **values: Any) -> Any:
         """The first row of ``statement``, or None."""
         rows = await self.rows(statement, **values)
         return rows[0] if rows else None
 
-    async def value(self, statement: Executable, /, **values: Any) -> Any:
+    async def value(self, statement: Executable | str, /, **values: Any) -> Any:
         """The first column of the first row, or None."""
         row = await self.row(statement, **values)
         return None if row is None else row[0]
@@ -132,7 +132,7 @@ class Work(Reading):
         super().__init__(connection, zone)
         self.wakes: set[Topic] = set()
 
-    async def run(self, statement: Executable, /, **values: Any) -> None:
+    async def run(self, statement: Executable | str, /, **values: Any) -> None:
         """Run a statement that returns no rows."""
         await self.rows(statement, **values)
 
@@ -232,8 +232,6 @@ class Database:
         listen(self.engine.sync_engine, "checkout", _refuse_unusable)
         self.wakeups = Wakeups(self.engine, self.read)
         self._full_until = 0.0
-        self.commits = 0
-        """How many transactions have been committed here."""
 
     @property
     def is_full(self) -> bool:
@@ -267,7 +265,6 @@ class Database:
                 if getattr(fault.orig, "sqlstate", None) == _DISK_FULL:
                     self._full_until = time.monotonic() + FULL_SECONDS
                 raise
-        self.commits += 1
         if work.wakes:
             self.wakeups.wake(work.wakes)
 

@@ -1,4 +1,4 @@
-"""SQL statements are built once, not per call: as constants, or in cached functions.
+"""SQL statements are built once, not per call: as plain text, as constants, or in cached functions.
 
 The database layer prepares each statement object once, so a new object per call would be slow and use up memory.
 """
@@ -48,7 +48,9 @@ def is_reading(receiver: ast.expr) -> bool:
 
 
 def is_written_once(statement: ast.expr) -> bool:
-    """True for a constant, a choice between constants, and the result of a cached function."""
+    """True for plain text, a constant, a choice between them, and the result of a cached function."""
+    if isinstance(statement, ast.Constant | ast.JoinedStr | ast.BinOp):
+        return isinstance(statement, ast.Constant)
     if isinstance(statement, ast.IfExp):
         return is_written_once(statement.body) and is_written_once(statement.orelse)
     if isinstance(statement, ast.Call):
@@ -98,3 +100,9 @@ def test_a_statement_built_per_call_is_detected() -> None:
     source = "work.row(select(t).where(t.c.id == id)); reading.rows(found); reading.rows(_ALL)"
     found = [is_written_once(statement) for statement in statements_run(ast.parse(source))]
     assert found == [False, False, True]
+
+
+def test_sql_that_is_put_together_from_values_is_detected() -> None:
+    source = 'work.row("SELECT :id", id=1); work.row(f"SELECT {ID}"); work.row("SELECT " + ID)'
+    found = [is_written_once(statement) for statement in statements_run(ast.parse(source))]
+    assert found == [True, False, False]

@@ -1,0 +1,58 @@
+"""The routes that CONTRIBUTING shows work as they are written, and a route cannot be left open by mistake."""
+
+import re
+from dataclasses import replace
+from typing import Any
+
+import pytest
+from fastapi import APIRouter, Depends
+
+from shared.http.access import PUBLIC_ACCESS, SIGNED_IN
+from shared.http.route import WorkRoute
+from shared.kernel.actor import Role
+from shared.messaging.memory import MemoryBus
+from shared.service import Part, Service, create_app
+from tests.architecture.source_code import ROOT
+from tests.integration.notifications.conftest import Office
+from tests.support.suite import running
+
+(EXAMPLE,) = re.findall(
+    r"```python\n(.*?)```", (ROOT / "CONTRIBUTING.md").read_text("utf-8"), re.DOTALL
+)
+
+
+async def nothing() -> None:
+    pass
+
+
+async def test_the_routes_of_the_guide_work(office: Office, service: Service) -> None:
+    module: dict[str, Any] = {"__name__": __name__}
+    exec(EXAMPLE, module)
+    await office.member()
+    await office.issue()
+    draft = await office.draft()
+    with_example = replace(service, routers=[module["router"], *service.routers])
+    async with running(with_example, MemoryBus(), parts={Part.API}) as app:
+        secretary, move = app.as_("secretary", Role.SECRETARY), {"category": "policy"}
+        assert await secretary.get("/v1/drafts") == {"count": 1}
+        await app.public.post("/v1/drafts/move", move, expect=401)
+        await app.as_("registrar", Role.REGISTRAR).post("/v1/drafts/move", move, expect=404)
+        await secretary.post("/v1/drafts/move", {**move, "typo": 1}, expect=422)
+        await secretary.ask("POST", "/v1/drafts/move", move, expect=204)
+        assert (await secretary.get(f"/v1/circulars/{draft['id']}"))["category"] == "policy"
+        acts = await secretary.get("/operations/notifications/acts?resource=/v1/drafts")
+        assert [act["operation"] for act in acts["items"]] == ["move_all_drafts"]
+
+
+@pytest.mark.parametrize("rules", [[], [SIGNED_IN, PUBLIC_ACCESS]], ids=["none", "two"])
+def test_a_route_needs_exactly_one_access_rule(rules: list[Any]) -> None:
+    router = APIRouter(prefix="/v1/things", route_class=WorkRoute)
+    with pytest.raises(TypeError, match=f"/v1/things has {len(rules)} access rules"):
+        router.get("", dependencies=[Depends(rule) for rule in rules])(nothing)
+
+
+def test_a_service_does_not_start_with_a_route_that_verifies_no_token(service: Service) -> None:
+    router = APIRouter(prefix="/v1/things", dependencies=[Depends(SIGNED_IN)])
+    router.get("")(nothing)
+    with pytest.raises(TypeError, match="/v1/things needs route_class=WorkRoute"):
+        create_app(replace(service, routers=[router]), MemoryBus())
