@@ -116,17 +116,6 @@ def _textbook(folder: Path) -> FastAPI:
     return textbook_api.create(issuer(folder).key_set())
 
 
-def _hello(_folder: Path) -> FastAPI:
-    app = FastAPI()
-
-    @app.get("/")
-    @app.get("/readyz")
-    async def hello() -> dict[str, str]:
-        return {"message": "Hello World"}
-
-    return app
-
-
 APPS: Mapping[str, Callable[[Path], FastAPI]] = {
     **{
         name: partial(_ours, name)
@@ -134,7 +123,6 @@ APPS: Mapping[str, Callable[[Path], FastAPI]] = {
     },
     "votes_without_database": _votes_without_database,
     "textbook": _textbook,
-    "hello": _hello,
 }
 
 

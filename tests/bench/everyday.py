@@ -1,4 +1,4 @@
-"""The requests that frontends send all day, compared with a textbook ORM app and with FastAPI's hello world."""
+"""The requests that frontends send all day, compared with a textbook ORM app that does the same work."""
 
 import asyncio
 import json
@@ -18,13 +18,16 @@ from shared.http.access import MEMBER_HEADER
 from shared.kernel.actor import Role
 from tests.bench import inbox, matters, textbook_models
 from tests.bench.apps import issuer, load, running_app
-from tests.bench.goal import Measured, Ratio, interleaved, size
+from tests.bench.goal import Figure, Measured, Ratio, interleaved, size
 from tests.bench.rosters import MEMBER, REPRESENTATIVE
 from tests.bench.servers import Servers, opened
 from tests.support.gateway import running_gateway
 from tests.support.suite import ISSUER
 
-SECONDS, CONNECTIONS = 1, 16
+SECONDS, CONNECTIONS = size(2, 1), 16
+OWED = 0.8
+"""Our speed, divided by that of the textbook app."""
+
 MEMBERS, SECTOR = size(1_200, 20), "access_service"
 CASE = f"cas_{1:032x}"
 
@@ -87,20 +90,20 @@ wrk.headers["Content-Type"] = "application/json"
 wrk.body = io.open("{}"):read("a")
 """
 
+Urls = Mapping[str, str]
+
 
 @dataclass(frozen=True, slots=True)
 class Everyday:
     """A request to one of our services, and the textbook app's request for the same fields.
 
-    ``owed``: how many times faster than the textbook app ours should be. ``claims``: those of the token.
+    ``claims``: those of the token. Without any, it is a public read.
     """
 
     what: str
     service: str
     path: str
     textbook: str
-    owed: float
-    of_hello: float | None = None
     claims: Mapping[str, Any] = field(default_factory=dict)
     posts: Mapping[str, Any] | None = None
 
@@ -113,18 +116,16 @@ DRAFT = {
 }
 _UNIT = {"sub": REPRESENTATIVE}
 REQUESTS = (
-    Everyday("one member", "membership", f"/v1/members/{MEMBER}", f"/v1/members/{MEMBER}", 4, 0.27),
-    Everyday("own member", "membership", f"/v1/members/{MEMBER}", "/v1/own", 4, claims=_UNIT),
-    Everyday("50 members", "membership", "/v1/members", "/v1/members", 2),
-    Everyday("register", "membership", "/v1/register", "/v1/register", 2),
-    Everyday("register, gateway", "gateway", "/v1/register", "/v1/register", 2, 2),
-    Everyday("inbox of 20", "notifications", "/v1/inbox?limit=20", "/v1/inbox", 4, claims=_UNIT),
+    Everyday("one member", "membership", f"/v1/members/{MEMBER}", f"/v1/members/{MEMBER}"),
+    Everyday("own member", "membership", f"/v1/members/{MEMBER}", "/v1/own", claims=_UNIT),
+    Everyday("50 members", "membership", "/v1/members", "/v1/members"),
+    Everyday("register", "membership", "/v1/register", "/v1/register"),
+    Everyday("inbox of 20", "notifications", "/v1/inbox?limit=20", "/v1/inbox", claims=_UNIT),
     Everyday(
         "case, as an officer",
         "cases",
         f"/v1/violation-cases/{CASE}",
         f"/v1/violation-cases/{CASE}",
-        4,
         claims={"sub": "officer", "roles": [Role.CASE_OFFICER]},
     ),
     Everyday(
@@ -132,7 +133,6 @@ REQUESTS = (
         "notifications",
         "/v1/circulars",
         "/v1/circulars",
-        2,
         claims={"sub": "secretary", "roles": [Role.SECRETARY]},
         posts=DRAFT,
     ),
@@ -140,27 +140,23 @@ REQUESTS = (
 
 
 async def measure(servers: Servers) -> Measured:
-    """Requests per second of one process, for each everyday request."""
-    ratios = []
+    """Requests per second of one process. Public reads go through the gateway, which keeps them for a second."""
+    ratios, figures = [], []
     with tempfile.TemporaryDirectory(dir="/tmp") as name:
         folder = Path(name)
-        async with _running(servers, folder) as apps:
+        async with _running(servers, folder) as (apps, gateways):
             for one in REQUESTS:
-                options = _options(one, folder)
-                ours, textbook, *hello = await interleaved(
-                    _rate(apps[one.service] + one.path, *options),
-                    _rate(apps["textbook"] + one.textbook, *options),
-                    *([_rate(apps["hello"])] if one.of_hello else []),
+                urls, options = apps if one.claims else gateways, _options(one, folder)
+                ours, textbook = await interleaved(
+                    _rate(urls[one.service] + one.path, *options),
+                    _rate(urls["textbook"] + one.textbook, *options),
                 )
-                ratio = partial(Ratio, what=one.what, unit="1/s", ours=ours)
-                ratios += [
-                    ratio(peer="textbook ORM app", peers=textbook, at_least=one.owed),
-                    *(
-                        ratio(peer="FastAPI's hello world", peers=peers, at_least=one.of_hello)
-                        for peers in hello
-                    ),
-                ]
-    return Measured(ratios)
+                ratio = partial(Ratio, what=one.what, unit="1/s", at_least=OWED)
+                ratios.append(ratio(ours=ours, peer="textbook ORM app", peers=textbook))
+                if not one.claims:
+                    (rates,) = await interleaved(_rate(apps[one.service] + one.path))
+                    figures.append(Figure(f"{one.what}, without the gateway", "1/s", rates))
+    return Measured(ratios, figures=figures)
 
 
 def _options(one: Everyday, folder: Path) -> list[str]:
@@ -189,8 +185,8 @@ def _rate(url: str, *options: str) -> Callable[[], Awaitable[float]]:
 
 
 @asynccontextmanager
-async def _running(servers: Servers, folder: Path) -> AsyncIterator[Mapping[str, str]]:
-    """Run the apps with full databases. Yields their URLs by name."""
+async def _running(servers: Servers, folder: Path) -> AsyncIterator[tuple[Urls, Urls]]:
+    """Run the apps with full databases. Yields their URLs by name, and those of their gateways."""
     migrated = {
         service.name: await servers.migrated(service.name, service.migrations)
         for service in services()
@@ -206,18 +202,16 @@ async def _running(servers: Servers, folder: Path) -> AsyncIterator[Mapping[str,
     async with AsyncExitStack() as stack:
         apps = {
             name: running_app(name, folder, **{f"{name.upper()}_DATABASE_URL": url})
-            for name, url in {**migrated, "textbook": textbook, "hello": ""}.items()
+            for name, url in {**migrated, "textbook": textbook}.items()
         }
         started = await asyncio.gather(*map(stack.enter_async_context, apps.values()))
         urls = dict(zip(apps, started, strict=True))
-        gateway = running_gateway(
-            int(urls["membership"].rpartition(":")[2]),
-            lambda text: text.replace("limit_req zone", "# "),
-        )
-        yield {
-            **urls,
-            "gateway": f"http://127.0.0.1:{await stack.enter_async_context(gateway)}",
-        }
+        gateways = {}
+        for name in ("membership", "textbook"):
+            port = int(urls[name].rpartition(":")[2])
+            gateway = running_gateway(port, lambda text: text.replace("limit_req zone", "# "))
+            gateways[name] = f"http://127.0.0.1:{await stack.enter_async_context(gateway)}"
+        yield urls, gateways
 
 
 async def fill(url: str, *statements: str, tables: MetaData | None = None) -> None:

@@ -1,17 +1,19 @@
 """The peer for everyday requests: an app as FastAPI's and SQLAlchemy's tutorials write it, which shares nothing with the suite.
 
-Each resource is one class of the ORM with all fields of the response, so the peer needs fewer joins than the suite.
+Each resource is one class of the ORM with all fields of the response, so the peer needs fewer joins than the suite. Like the
+suite, it sends an ETag and the headers for caches, and records who changed what.
 """
 
 import hashlib
 import os
 import uuid
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Callable, Coroutine
 from datetime import UTC, datetime
 from typing import Annotated, Any
 
 import jwt
-from fastapi import APIRouter, Depends, FastAPI, Header, HTTPException, Request
+from fastapi import APIRouter, Depends, FastAPI, Header, HTTPException, Request, Response
+from fastapi.routing import APIRoute
 from fastapi.security import HTTPAuthorizationCredentials, HTTPBearer
 from sqlalchemy import func, select
 from sqlalchemy.ext.asyncio import (
@@ -23,6 +25,7 @@ from sqlalchemy.orm import selectinload
 
 from tests.bench.textbook_models import (
     URL,
+    Act,
     Circular,
     CircularView,
     Draft,
@@ -39,6 +42,7 @@ from tests.bench.textbook_models import (
 
 DATABASE = "TEXTBOOK_DATABASE_URL"
 AUDIENCE = "gongyue"
+PUBLIC = "public, max-age=1, stale-while-revalidate=9"
 
 
 async def _session(request: Request) -> AsyncIterator[AsyncSession]:
@@ -74,7 +78,24 @@ async def _own_member(
 
 OwnMember = Annotated[str, Depends(_own_member)]
 
-router = APIRouter()
+
+class CacheableRoute(APIRoute):
+    """Adds an ETag, and lets caches keep what needs no token for a second."""
+
+    def get_route_handler(self) -> Callable[[Request], Coroutine[Any, Any, Response]]:
+        handle = super().get_route_handler()
+
+        async def respond(request: Request) -> Response:
+            response = await handle(request)
+            response.headers["ETag"] = f'"{hashlib.sha256(response.body).hexdigest()[:16]}"'
+            is_public = "authorization" not in request.headers
+            response.headers["Cache-Control"] = PUBLIC if is_public else "private, no-cache"
+            return response
+
+        return respond
+
+
+router = APIRouter(route_class=CacheableRoute)
 
 
 def _found(row: Any) -> Any:
@@ -152,6 +173,7 @@ async def draft_circular(body: Draft, session: Session, claims: Claims) -> Any:
         **body.model_dump(),
     )
     session.add(circular)
+    session.add(Act(at=now, subject=claims["sub"], operation="draft", resource=circular.url))
     await session.commit()
     return circular
 

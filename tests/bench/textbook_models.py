@@ -205,6 +205,18 @@ class Circular(Base):
         return f"{URL}/v1/circulars/{self.id}"
 
 
+class Act(Base):
+    """Who changed what."""
+
+    __tablename__ = "textbook_acts"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    at: Mapped[datetime]
+    subject: Mapped[str]
+    operation: Mapped[str]
+    resource: Mapped[str] = mapped_column(index=True)
+
+
 class View(BaseModel):
     """Base class of the responses."""
 
