@@ -68,7 +68,7 @@ async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -
 
         assert withheld(await she.api.get(path)) == {"promulgation": "proposer_promulgates"}
         for place in ("/", page):
-            assert "Not for you: Promulgate the amendment." in await she.text(place)
+            assert "Not for you: Publish the amendment." in await she.text(place)
             assert who in await she.text(place)
             assert "Not for you" not in await other.text(place)
         assert "可以办理的人：未提议、未附议的秘书。" in await she.text(page, "zh")
@@ -163,7 +163,7 @@ async def test_the_last_day_to_sign_stands_with_those_who_can_sign(suite: Suite)
     application = await apply(colleague, 3, legal_representative_subject={"sub": "boss"})
     await Reader(suite, "first", Role.REGISTRAR).api.act(application, "approval")
     term, waits = (
-        "Signature of the accession: Newcomer 3 Ltd. by ",
+        "Signature to join: Newcomer 3 Ltd. by ",
         "Not for you: Sign the instrument",
     )
     assert term in await boss.text("/")

@@ -121,7 +121,7 @@ async def decide_a_case(they: Visitor) -> None:
     await they.open("/violation-cases")
     await they.follow(other)
     path = they.path
-    await they.do("Take it on", {"capacity": "investigator", "no_conflict": True})
+    await they.do("Handle this case", {"capacity": "investigator", "no_conflict": True})
     await they.do("Serve", {"text": "请陈述意见。"})
     await they.become("member-b")
     await they.open(path)
@@ -132,7 +132,7 @@ async def decide_a_case(they: Visitor) -> None:
     await they.suite.advance(20)
     await they.become("case_officer-2")
     await they.open(path)
-    await they.do("Take it on", {"capacity": "decider", "no_conflict": True})
+    await they.do("Handle this case", {"capacity": "decider", "no_conflict": True})
     await they.do("Decide", {"measure": "Internal circular", "text": "依第二十三条。"})
     await they.do("Publish", {"text.zh": "经查，违反第十三条。"})
     await they.become("member-a")
@@ -149,7 +149,7 @@ async def reconsider_a_case(they: Visitor) -> None:
     await they.do("Ask for reconsideration", {**THEIR_TEXT, "complete": True})
     await they.become("case_officer-3")
     await they.open(path)
-    await they.do("Take it on", {"capacity": "reviewer", "no_conflict": True})
+    await they.do("Handle this case", {"capacity": "reviewer", "no_conflict": True})
     await they.do("Decide the reconsideration", {"outcome": "upheld", "text": "维持原决定。"})
     await they.do("Publish", {"text.zh": "经复议，维持原决定。"})
     await they.do("Correct the published result", {"text.zh": "该单位已整改。"})
@@ -165,7 +165,7 @@ async def return_a_case(they: Visitor) -> None:
     await they.open("/violation-cases")
     await they.do("Open a case", {"respondent": other, "text": "依职权立案。", **conduct(told)})
     path = they.path
-    await they.do("Take it on", {"capacity": "investigator", "no_conflict": True})
+    await they.do("Handle this case", {"capacity": "investigator", "no_conflict": True})
     await they.do("Serve", {"text": "请陈述意见。"})
     await they.become("member-d")
     await they.open(path)
@@ -197,7 +197,7 @@ async def return_a_case(they: Visitor) -> None:
     await they.suite.advance(20)
     await they.become("case_officer-2")
     await they.open(path)
-    await they.do("Take it on", {"capacity": "decider", "no_conflict": True})
+    await they.do("Handle this case", {"capacity": "decider", "no_conflict": True})
     await they.do("Return", {"text": "请补充证据。"})
 
 

@@ -45,7 +45,7 @@ async def accede(they: Visitor) -> None:
     await they.do("Approve")
     await they.become("applicant")
     await they.open(application)
-    await they.do("Sign the instrument of accession")
+    await they.do("Sign and join")
     await they.open("/members?q=Newcomer")
     await they.sees("Newcomer Ltd.")
     await they.sign_in("applicant")
@@ -90,7 +90,9 @@ async def correct_a_bulletin(they: Visitor) -> None:
     await they.become("registrar")
     await they.open("/bulletins")
     await they.follow_first()
-    await they.do("Publish an erratum", {"correction_zh": "更正。", "correction_en": "Corrected."})
+    await they.do(
+        "Publish a correction", {"correction_zh": "更正。", "correction_en": "Corrected."}
+    )
 
 
 async def share_a_mandate(they: Visitor) -> None:
@@ -115,7 +117,7 @@ async def share_a_mandate(they: Visitor) -> None:
     code = await they.page.locator("main code").inner_text()
     await they.become("member-b")
     await they.open("/mandates")
-    await they.do("Use a claim code or an invitation", {"code": code})
+    await they.do("Use an access code or an invitation", {"code": code})
     await they.open("/mandates")
     await they.do("Act for this unit")
     await they.open("/mandates")
@@ -137,7 +139,7 @@ async def issue_a_claim_code(they: Visitor) -> None:
     await they.become("registrar")
     await they.open("/members")
     await they.follow_first()
-    await they.do("Issue a claim code", {"reasons": "代表已离职。"})
+    await they.do("Issue an access code", {"reasons": "代表已离职。"})
     await they.become("registrar-2")
     await they.open("/claim-codes")
     await they.follow_first()

@@ -54,7 +54,7 @@ async def state_a_wish(they: Visitor) -> None:
     """A member states a wish. The secretary passes it on to a department and answers it (Art. 19)."""
     await they.become("member-c")
     await they.open("/petitions")
-    await they.do("Send a wish or demand", {"title": "统一接口", "text": "请反映。"})
+    await they.do("Write to the association", {"title": "统一接口", "text": "请反映。"})
     path = they.path
     await they.become("secretary")
     await they.open(path)

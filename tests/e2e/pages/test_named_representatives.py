@@ -61,5 +61,5 @@ async def test_whom_the_list_names_is_invited_by_email_and_acts(
         await they.open("/mandates")
         await they.sees(unit)
         await they.open("/petitions")
-        await they.do("Send a wish or demand", {"title": "统一接口", "text": A_WISH})
+        await they.do("Write to the association", {"title": "统一接口", "text": A_WISH})
         await they.sees(A_WISH)

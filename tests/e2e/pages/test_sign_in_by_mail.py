@@ -56,7 +56,9 @@ class Guest(Visitor):
     async def write_for_a_long_time(self) -> None:
         """Write a wish, and send it after the access token has ended."""
         await self.open("/petitions")
-        button = await self._filled("Send a wish or demand", {"title": "统一接口", "text": A_WISH})
+        button = await self._filled(
+            "Write to the association", {"title": "统一接口", "text": A_WISH}
+        )
         await self.page.context.clear_cookies(name=TOKEN)
         await button.click()
         await expect(self.page.get_by_role("heading", name="Not sent yet")).to_be_visible()
@@ -147,7 +149,7 @@ async def test_people_and_systems_sign_in_without_an_identity_provider(
         await they.sees("Newcomer Ltd.")
         await they.become("li")  # with the code of the invitation
         await they.open("/mandates")
-        await they.do("Use a claim code or an invitation", {"code": invitation})
+        await they.do("Use an access code or an invitation", {"code": invitation})
         await they.open("/mandates")
         await they.sees("Newcomer Ltd.")
 

@@ -296,4 +296,4 @@ async def test_a_proposal_begins_with_the_latest_version(world: World, read: Rea
     await world.pass_time(DAY)
     assert f'name="base_version" type="number" value="{version}"' in form
     assert f"Version {version} is published" in form
-    assert "A proposal of the organ goes to a ballot without supporters." in form
+    assert "A proposal of the association goes to a ballot without supporters." in form

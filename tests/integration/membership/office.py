@@ -126,7 +126,7 @@ class Office(ServiceOffice):
         return await self.sign(unit, await self.handle(application, "approval"))
 
     async def sign(self, unit: Unit, application: Json) -> Unit:
-        """Sign the instrument of accession as the unit's chair. Returns the unit with its member ID."""
+        """Sign and join as the unit's chair. Returns the unit with its member ID."""
         signed = await self.chair(unit).post(f"{path_of(application)}/instrument")
         return replace(unit, member_id=signed["member_id"])
 

@@ -369,7 +369,7 @@ async def test_the_page_of_the_public_log_says_if_there_is_none() -> None:
     app = Starlette(routes=Portal(http, list, ZONE, "http://x").routes())
     async with httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url="http://x") as them:
         assert "The association keeps no public log" in (await them.get("/en/log")).text
-        assert "执行机构没有公开日志" in (await them.get("/zh/log")).text
+        assert "协会没有公开日志" in (await them.get("/zh/log")).text
 
 
 @pytest.mark.parametrize(
