@@ -43,16 +43,19 @@ async def mandates_in_session(request: Request, reading: CurrentReading) -> Repr
 
 
 class NoMandate(Forbidden):
-    """You have no valid mandate with the required scope for this member (Art. 24, 26)."""
+    """You have no valid mandate to do this for this member (Art. 24, 26)."""
 
     zh = "您没有代表该成员单位办理此事项的有效授权（第二十四条、第二十六条）。"
     title = Text("没有有效的授权", "No valid mandate")
 
 
 class RoleMissing(Forbidden):
-    """Your token does not contain a role that may do this."""
+    """Only an officer with another role may do this.
 
-    zh = "您的令牌中没有办理此事项所需的职务。"
+    The token does not contain this role.
+    """
+
+    zh = "您没有办理此事项所需的职务。"
     title = Text("缺少所需的职务", "Missing role")
 
 

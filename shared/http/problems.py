@@ -37,13 +37,13 @@ _NAME = re.compile(r"[A-Za-z0-9_-]{1,64}")
 
 
 class SignInRequired(Refusal):
-    """The request has no valid bearer token.
+    """You are not signed in, or your sign-in has ended.
 
-    The response does not say why a token is invalid. The log of the service does.
+    The request has no valid bearer token. The response does not say why a token is invalid. The log of the service does.
     """
 
-    zh = "请求没有有效的访问令牌。"
-    title = Text("需要有效的访问令牌", "A valid access token is required")
+    zh = "您尚未登录，或者登录已经失效。"
+    title = Text("请先登录", "Please sign in")
 
 
 class PreconditionRequired(Refusal):
@@ -54,9 +54,12 @@ class PreconditionRequired(Refusal):
 
 
 class StillRunning(Refusal):
-    """The first request with this ``Idempotency-Key`` has not finished yet."""
+    """This was sent already, and is still being handled. Wait a moment.
 
-    zh = "使用此 Idempotency-Key 的首次请求尚未办结。"
+    The first request with this ``Idempotency-Key`` has not finished yet.
+    """
+
+    zh = "此前提交的同一内容尚在处理，请稍候。"
     title = Text("首次请求尚在处理", "The first request is still running")
 
 
@@ -89,9 +92,9 @@ class CursorInvalid(Refusal):
 
 
 class BodyTooLarge(Refusal):
-    """The request body is larger than ``most_kilobytes`` kB, which is the limit of this resource."""
+    """What you sent is larger than ``most_kilobytes`` kB, which is the limit here."""
 
-    zh = "请求体超过该资源的上限 ``most_kilobytes`` kB。"
+    zh = "提交的内容超过上限 ``most_kilobytes`` kB。"
     title = Text("请求体过大", "The body is too large")
 
     def __init__(self, most_bytes: int) -> None:
@@ -137,9 +140,12 @@ class BodyUnreadable(Refusal):
 
 
 class InvalidRequest(Refusal):
-    """A field, a parameter or the body does not have the documented form. ``errors`` lists the places."""
+    """Something is missing, or is not written as it must be.
 
-    zh = "请求中有字段或参数不符合要求，详见 errors。"
+    A field, a parameter or the body does not have the documented form. ``errors`` lists the places.
+    """
+
+    zh = "有内容未填写，或者不符合要求。"
     title = Text("请求内容不合要求", "The request is not valid")
 
 

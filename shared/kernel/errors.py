@@ -64,23 +64,23 @@ class Refusal(Exception):
 
 
 class NotFound(Refusal):
-    """The resource does not exist, or the caller may not see it."""
+    """This does not exist, or you may not see it."""
 
-    zh = "该资源不存在，或者您无权查看。"
+    zh = "该内容不存在，或者您无权查看。"
     title = Text("未找到", "Not found")
 
 
 class Forbidden(Refusal):
-    """The caller may see the resource but may not do this."""
+    """You may see it, but you may not do this."""
 
-    zh = "您可以查看该资源，但无权办理此事项。"
+    zh = "您可以查看该内容，但无权办理此事项。"
     title = Text("无权办理", "Not permitted")
 
 
 class Conflict(Refusal):
-    """The request conflicts with the current state of the resource."""
+    """This is not possible as things stand now."""
 
-    zh = "请求与该资源的当前状态冲突。"
+    zh = "目前的状态下不能办理此事项。"
     title = Text("与当前状态冲突", "Conflicts with the current state")
 
 

@@ -5,10 +5,10 @@ from shared.kernel.text import Text
 
 
 class Outdated(Refusal):
-    """The resource has changed since you read it. Read it again, then repeat the request if it still makes sense."""
+    """Somebody has changed this since you read it. Look at it again, then send yours again if it still makes sense."""
 
-    zh = "该资源在您读取后已经变更。请重新读取；如仍有必要，再次提交。"
-    title = Text("资源已变更", "The resource has changed")
+    zh = "在您打开之后，有人作了变更。请重新查看；如仍有必要，再次提交。"
+    title = Text("内容已变更", "It has changed meanwhile")
 
 
 class Expected:

@@ -19,13 +19,13 @@ class AnnexNumberTaken(Conflict):
 
 
 class NotTheOrgansProposal(Forbidden):
-    """Only a proposal of the organ can be withdrawn.
+    """Only a proposal of the association can be withdrawn.
 
     A member's proposal cannot. Its supporters can take back their support until the ballot is called.
     """
 
-    zh = "只能撤回执行机构的提案。"
-    title = Text("仅可撤回执行机构的提案", "Only a proposal of the organ can be withdrawn")
+    zh = "只能撤回协会的提案。"
+    title = Text("仅可撤回协会的提案", "Only a proposal of the association can be withdrawn")
 
 
 class NotSupporting(Conflict):
@@ -36,12 +36,12 @@ class NotSupporting(Conflict):
 
 
 class ProposerPromulgates(Forbidden):
-    """A secretary who proposed or supported an amendment cannot promulgate it. Another secretary must do this."""
+    """A secretary who proposed or supported an amendment cannot publish it. Another secretary must do this."""
 
     zh = "提议或附议过修正案的秘书不得公布该修正案，须由另一名秘书办理。"
     title = Text(
         "您曾提议或附议该提案，不得公布",
-        "You proposed or supported this amendment, so you cannot promulgate it",
+        "You proposed or supported this amendment, so you cannot publish it",
     )
     who_can = Text("未提议、未附议的秘书", "a secretary who neither proposed nor supported it")
 

@@ -195,13 +195,15 @@ class EffectTooEarly(Invalid):
 
 
 class EntriesUnconfirmed(Conflict):
-    """An officer who is now recused made the service or the findings. Another officer must first confirm or repeat them.
+    """An officer who has stepped aside served the allegations or made the findings. Another officer must first confirm or repeat them.
 
     ``entries`` lists the numbers of these entries.
     """
 
     zh = "现已回避的人员办理过送达或认定，须先由另一人员确认或重新办理。"
-    title = Text("回避人员所作记录尚待确认", "Entries of a recused officer are not confirmed")
+    title = Text(
+        "回避人员所作记录尚待确认", "The work of an officer who stepped aside is not confirmed"
+    )
 
 
 class HeavierOutcome(Conflict):

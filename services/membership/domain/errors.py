@@ -154,10 +154,10 @@ class GroundNotLawful(Invalid):
 
 class ReasonsMissing(Invalid):
     """State the reasons. They are required for a refusal (Art. 28), for closing an application of a person who does not act
-    for the unit, for a claim code of a member that has a representative, and for an ending to which a unit has objected.
+    for the unit, for an access code of a member that has a representative, and for an ending to which a unit has objected.
     """
 
-    zh = "请说明理由。拒绝申请（第二十八条）、因申请人未获委托而终结申请、为已有代表的成员签发认领码、维持单位已提出异议的终止登记，均须说明理由。"
+    zh = "请说明理由。拒绝申请（第二十八条）、因申请人未获委托而终结申请、为已有代表的成员签发启用码、维持单位已提出异议的终止登记，均须说明理由。"
     title = Text("须说明理由", "Reasons are required")
 
 

@@ -60,8 +60,8 @@ REASONS = {
         "没有可以修改的列。", "The list has no column that can be changed."
     ),
     "people do not sign in by e-mail here: remove this column, and issue claim codes after the import": Text(
-        "本系统不以邮箱登录。请删除此列，导入后签发认领码。",
-        "People do not sign in by e-mail here. Remove this column, and issue claim codes after the import.",
+        "本系统不以邮箱登录。请删除此列，导入后签发启用码。",
+        "People do not sign in by e-mail here. Remove this column, and issue access codes after the import.",
     ),
     # a row
     "a cell is too long": Text("有单元格内容过长。", "A cell is too long."),
@@ -117,9 +117,9 @@ REASONS = {
         "The unit is a member, and the register says something else.",
     ),
     "somebody else represents this member": Text(
-        "该单位已有其他代表，名单不能更换。请清空此单元格；如需更换，可由该代表移交，或签发认领码。",
+        "该单位已有其他代表，名单不能更换。请清空此单元格；如需更换，可由该代表移交，或签发启用码。",
         "Somebody else represents this member, and a list replaces nobody. Empty the cell. The representative can hand over, or you"
-        " issue a claim code.",
+        " issue an access code.",
     ),
     "a list cannot change this: correct the entry of the member": Text(
         "与名册所载不同，且不能通过名单修改。请恢复原值，并在该单位的页面选择“更正名册登记”。",

@@ -1,4 +1,4 @@
-"""What membership can refuse about mandates, claim codes and invitations."""
+"""What membership can refuse about mandates, access codes and invitations."""
 
 from typing import ClassVar
 
@@ -7,14 +7,16 @@ from shared.kernel.text import Text
 
 
 class ScopesNotOfKind(Invalid):
-    """The scopes do not fit the kind of mandate.
+    """This kind of representative cannot be allowed to do this.
 
     A legal representative has exactly ``all``, a machine exactly ``circulars``, an entrusted
     representative at least one scope.
     """
 
     zh = "授权范围与授权种类不符。"
-    title = Text("授权范围与授权种类不符", "The scopes do not fit the kind of mandate")
+    title = Text(
+        "授权范围与授权种类不符", "This kind of representative cannot be allowed to do this"
+    )
 
 
 class MandateTermNotValid(Invalid):
@@ -30,21 +32,21 @@ class SubjectHasMandate(Conflict):
     """
 
     zh = "同一人或系统同一时间只能持有一成员单位的一项授权。如需延续将到期的授权，请再次任命，并将生效日期填为现有授权的到期时间。如需变更授权，请先解除现有授权。"
-    title = Text("该人已持有本单位授权", "The subject already holds a mandate of this member")
+    title = Text("该人已持有本单位授权", "This person or system represents the member already")
 
 
 class LastFullMandate(Conflict):
-    """Without this mandate, no representative would have the scope ``all``. Appoint a successor first."""
+    """Without this mandate, no representative could act in all matters. Appoint a successor first."""
 
     zh = "解除后将没有代表具有全部授权。请先任命继任者。"
     title = Text("须先任命继任者", "Appoint a successor first")
-    who_can = Text("具有全部授权的继任者", "a successor with the scope “all”")
+    who_can = Text("具有全部授权的继任者", "a successor who can act in all matters")
 
 
 class NotTheLegalRepresentative(Forbidden):
     """Only the legal representative can end or hand over this mandate.
 
-    If that person can no longer act, ask the registrar for a claim code.
+    If that person can no longer act, ask the registrar for an access code.
     """
 
     zh = "只有法定代表人本人可以终止或移交此授权。"
@@ -82,7 +84,7 @@ class ClaimCodeNotValid(Conflict):
     """
 
     zh = "该代码已被使用、被替代、已过期、尚未放行，或者邀请人已无授权。"
-    title = Text("认领码无效", "The claim code is not valid")
+    title = Text("启用码无效", "The access code is not valid")
     reasons: ClassVar = {
         "used": Text("该代码已被使用。", "This code has been used."),
         "superseded": Text(
@@ -91,11 +93,11 @@ class ClaimCodeNotValid(Conflict):
         ),
         "expired": Text("该代码已过期。", "This code has expired."),
         "not_released": Text(
-            "该认领码尚待另一名登记人员放行。", "Another registrar must release this code first."
+            "该启用码尚待另一名登记人员放行。", "Another registrar must release this code first."
         ),
         "represented": Text("该单位已有代表。", "The unit has a representative."),
         "representative_changed": Text(
-            "签发该代码后，该单位的法定代表人已变更。请向登记人员索取新的认领码。",
+            "签发该代码后，该单位的法定代表人已变更。请向登记人员索取新的启用码。",
             "The unit has another legal representative than when this code was issued. Ask a registrar for a new code.",
         ),
         "inviter_left": Text(
@@ -108,26 +110,26 @@ class ClaimedByIssuer(Forbidden):
     """Who issued or released a code cannot redeem it."""
 
     zh = "签发或放行代码的人不得使用该代码。"
-    title = Text("签发人不得使用认领码", "The issuer of a claim code cannot use it")
+    title = Text("签发人不得使用启用码", "Who issued an access code cannot use it")
 
 
 class SecondRegistrarNeeded(Forbidden):
-    """The registrar who issued a claim code or made an entry cannot also agree with it."""
+    """The registrar who issued an access code or made an entry cannot also agree with it."""
 
-    zh = "签发认领码或作出登记的登记人员不能自己复核。"
+    zh = "签发启用码或作出登记的登记人员不能自己复核。"
     title = Text("须由另一名登记人员同意", "Another registrar must agree")
     who_can = Text("另一名登记员", "another registrar")
 
 
 class AlreadyReleased(Conflict):
-    """These claim codes have been released already."""
+    """These access codes have been released already."""
 
-    zh = "这些认领码已经放行。"
-    title = Text("认领码已放行", "The claim codes are released already")
+    zh = "这些启用码已经放行。"
+    title = Text("启用码已放行", "The access codes are released already")
 
 
 class AllRepresented(Conflict):
-    """Every member of the list has a representative with the scope ``all``, gets one by a release, or has a code that is still valid."""
+    """Every member of the list has a representative for all matters, gets one by a release, or has a code that is still valid."""
 
-    zh = "各成员均有具备全部授权的代表、放行后即有代表，或者持有仍然有效的认领码。"
+    zh = "各成员均有具备全部授权的代表、放行后即有代表，或者持有仍然有效的启用码。"
     title = Text("各单位均有代表", "All members have a representative")

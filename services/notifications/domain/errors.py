@@ -55,10 +55,10 @@ class RemindedToday(TooOften):
 
 
 class PetitionsUnknown(Invalid):
-    """Some of the named petitions do not exist. ``errors`` shows which."""
+    """Some of the chosen requests do not exist."""
 
     zh = "所列意见中有的不存在。"
-    title = Text("所列意见中有的不存在", "Some of the petitions do not exist")
+    title = Text("所列意见中有的不存在", "Some of the requests do not exist")
 
 
 class WordingRefused(Invalid):
@@ -158,26 +158,26 @@ class TargetRefused(Invalid):
         "path": Text("网址路径不符合要求。", "The path of the URL is not allowed."),
         "robot": Text(
             "群机器人须填写完整网址，并另外添加为接收地址。",
-            "A robot needs its complete URL, and an endpoint of its own.",
+            "A robot needs its complete URL, and a webhook of its own.",
         ),
     }
 
 
 class TooManyEndpoints(Conflict):
-    """A member can have at most ``most`` endpoints. Delete one that is no longer needed."""
+    """A member can have at most ``most`` webhooks. Delete one that is no longer needed."""
 
-    zh = "一个成员最多可有 ``most`` 个推送端点。请删除不再需要的端点。"
-    title = Text("推送端点数量已达上限", "The maximum number of endpoints is reached")
+    zh = "一个成员最多可有 ``most`` 个接收地址。请删除不再需要的地址。"
+    title = Text("接收地址数量已达上限", "The maximum number of webhooks is reached")
 
 
 class EventTypeUnknown(Invalid):
-    """No event type that an endpoint can choose has this name.
+    """No event type that a webhook can choose has this name.
 
     ``errors`` shows where the name is. ``/v1/event-types`` lists the event types. A filter is an event type, or a prefix followed by ``.*``, for example
     ``membership.*``.
     """
 
-    zh = "没有可供推送端点选择的此类事件。"
+    zh = "没有可供接收地址选择的此类事件。"
     title = Text("没有此类事件", "There is no such event type")
 
 
