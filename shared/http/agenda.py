@@ -40,6 +40,13 @@ After = Annotated[
     AwareDatetime | None,
     Query(description="`until` of the previous answer, to get what falls due later."),
 ]
+About = Annotated[
+    str | None,
+    Query(
+        pattern=r"^[a-z-]{1,30}/[a-z0-9_]{1,60}$",
+        description="Only what concerns one object: its path below `/v1`, such as `disputes/dsp_…`.",
+    ),
+]
 
 
 class OpenCalendar(Body):
@@ -64,11 +71,18 @@ class DueOut(BasisOut):
         str | None,
         Field(
             description="What the service does then. Null: only the chance to act is over. "
-            "`waiting`, `second_officer`: nothing; the item stays until an officer has done it, also after its last day."
+            "`waiting`, `second_officer`: nothing; the item stays until it is done, also after its last day."
         ),
     ]
     reminders: list[datetime]
     withheld_actions: WithheldActions = ()
+    waits_for: Annotated[
+        str | None,
+        Field(
+            description="Set if it is not your turn, also if `is_mine` is true. Who or what comes first: `other_party`, "
+            "`mediator_pool`, the `opening` of a ballot, or only `time`."
+        ),
+    ] = None
 
 
 class AgendaOut(View):
@@ -122,10 +136,11 @@ def agenda_router(service: str, allowed: Access, coming: Coming) -> APIRouter:
         mine: Annotated[bool, Query(description="Only what you or your unit can act on.")] = False,
         limit: Limit = DEFAULT_LIMIT,
         after: After = None,
+        about: About = None,
     ) -> AgendaOut:
         """What happens in the next days if nobody acts, as far as you can see it."""
         until = await _end_of_day(reading, days)
-        span = Span(until, limit, after or LONG_AGO, mine)
+        span = Span(until, limit, after or LONG_AGO, mine, about)
         return _agenda(span, await coming(reading, actor, span), public_url, reading)
 
     _add_calendar(router, service, allowed, coming)
@@ -202,6 +217,7 @@ def _agenda(
             then=due.then,
             reminders=list(due.reminders),
             withheld_actions=WithheldOut.all_of(due.withheld),
+            waits_for=due.waits_for,
         )
         for due in wanted
     ]

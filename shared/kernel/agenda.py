@@ -9,6 +9,9 @@ from shared.kernel.rulebook import Basis
 
 LONG_AGO = datetime.min.replace(tzinfo=UTC)
 
+WAITING = "waiting"
+"""In ``then``: the last day is over, and the duty stays until it is done."""
+
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Due:
@@ -17,7 +20,7 @@ class Due:
     ``path``: of the object concerned, below ``/v1``. ``ends_at``: the end of the last day. ``binds``: the capacities or roles that
     must act, or can. ``is_mine``: they include the reader. ``then``: the action that the service takes at ``ends_at``, None if
     only the chance to act is over. ``reminders``: when the service reminds those who are bound. ``withheld``: what is due, but
-    must be done by another person than the reader.
+    must be done by another person than the reader. ``waits_for``: who or what comes first, so that it is not the reader's turn.
     """
 
     path: str
@@ -30,6 +33,7 @@ class Due:
     then: str | None
     reminders: tuple[datetime, ...] = ()
     withheld: Withheld = field(default_factory=dict)
+    waits_for: str | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,12 +41,14 @@ class Span:
     """The part of an agenda that somebody asks for: what ends after ``after``, and not later than ``until``.
 
     ``mine``: only what binds the reader. ``limit``: the first so many are enough. Those that end together stay together.
+    ``about``: only what concerns the object with this path.
     """
 
     until: datetime
     limit: int
     after: datetime = LONG_AGO
     mine: bool = False
+    about: str | None = None
 
     def first_of(self, found: Iterable[Due]) -> tuple[list[Due], datetime]:
         """What is asked for, the next first, and the instant until which this is complete."""
@@ -53,4 +59,5 @@ class Span:
         return [due for due in wanted if due.ends_at <= complete_until], complete_until
 
     def _contains(self, due: Due) -> bool:
-        return self.after < due.ends_at <= self.until and (due.is_mine or not self.mine)
+        is_asked = (due.is_mine or not self.mine) and self.about in (None, due.path)
+        return is_asked and self.after < due.ends_at <= self.until

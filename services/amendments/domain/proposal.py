@@ -211,9 +211,11 @@ class Proposal:
     def unattended(self, rulebook: Rulebook, zone: ZoneInfo) -> Iterator["Ahead"]:
         """The stages that end by themselves if nobody acts, in order.
 
-        The last one is the count of the votes: what follows would show how they stand.
+        The last one is the count of the votes: what follows would show how they stand. A promulgation that is late stays.
         """
         ahead = replace(self)
+        if self.status is ProposalStatus.ADOPTED and self.promulgate_by and self.due_at is None:
+            ahead.due_at, ahead.remind_at = end_of(self.promulgate_by, zone), None
         while ahead.due_at is not None:
             stage, ends_at = STAGES[ahead.status], ahead.due_at
             reminders = tuple(replace(ahead).take_reminders())

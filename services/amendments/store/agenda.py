@@ -8,7 +8,7 @@ from services.amendments.store.queries import caller, proposals_shown
 from shared.db.rows import from_row
 from shared.db.work import Reading
 from shared.kernel.actor import Actor
-from shared.kernel.agenda import Due, Span
+from shared.kernel.agenda import WAITING, Due, Span
 from shared.kernel.rulebook import Rulebook
 
 
@@ -33,9 +33,10 @@ async def coming(reading: Reading, actor: Actor, _span: Span) -> list[Due]:
                 ends_at=ahead.ends_at,
                 binds=(ahead.stage.binds,) if ahead.stage.binds else (),
                 is_mine=ahead.binds(actor, is_open_to_it=row.open_to_me),
-                then=ahead.stage.then,
+                then=ahead.stage.then or (WAITING if ahead.ends_at <= row.now else None),
                 reminders=ahead.reminders,
                 withheld=withheld if ahead.has_begun else {},
+                waits_for=None if ahead.has_begun else "opening",
             )
             for ahead in proposal.unattended(rulebook, reading.zone)
         ]

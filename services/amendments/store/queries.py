@@ -101,7 +101,7 @@ def proposals_shown(
     Its parameters include those of ``caller``. The arguments add filters. ``decided``: the ballot has been counted, so the
     proposal is public. ``status``: the proposal has the status in the parameter ``status``. ``open_to_me``: the caller's
     unit can still support the proposal or vote on it. ``colliding``: the proposal is unfinished and changes something in the
-    parameter ``touched``. The proposal in the parameter ``id`` is left out. ``has_term``: its present stage ends by itself.
+    parameter ``touched``. The proposal in the parameter ``id`` is left out. ``has_term``: its present stage has a last day, which can be over.
     """
     statement = _SHOWN
     if decided:
@@ -111,7 +111,8 @@ def proposals_shown(
     if open_to_me:
         statement = statement.where(_OPEN_TO_ME)
     if has_term:
-        statement = statement.where(proposals.c.due_at.is_not(None))
+        is_adopted = _is(ProposalStatus.ADOPTED)
+        statement = statement.where(or_(proposals.c.due_at.is_not(None), is_adopted))
     if colliding:
         touched = bindparam("touched", type_=ARRAY(String(80)))
         statement = statement.where(

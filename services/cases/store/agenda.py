@@ -10,6 +10,7 @@ from sqlalchemy import (
     and_,
     any_,
     bindparam,
+    case,
     exists,
     func,
     literal,
@@ -22,6 +23,7 @@ from services.cases.domain.lifecycle import (
     DEADLINES,
     DISPUTE,
     INSPECTION,
+    NEEDED_IN,
     ORGAN_DEADLINES,
     REPORT,
     Action,
@@ -46,13 +48,20 @@ from services.cases.store.queries import (
 )
 from services.cases.store.recusals import IS_DECLARED
 from services.cases.store.results import WORDS_WAIT
-from services.cases.store.tables import IS_RUNNING, deadlines, matters, participants, recusals
+from services.cases.store.tables import (
+    IS_RUNNING,
+    deadlines,
+    docket_entries,
+    matters,
+    participants,
+    recusals,
+)
 from services.cases.store.visibility import CallerTraits, caller, visible_to
 from shared.db.base import Instant
 from shared.db.event_tables import announcement_counts
 from shared.db.work import Reading, Work
 from shared.kernel.actor import Actor
-from shared.kernel.agenda import Due, Span
+from shared.kernel.agenda import WAITING, Due, Span
 from shared.kernel.rulebook import Basis
 
 _BOUND = [
@@ -61,11 +70,41 @@ _BOUND = [
 """The deadlines, each with the capacities of those whose own they are."""
 
 _READERS = (Capacity.ORGAN, Capacity.MEDIATOR_POOL)
+_OF_ORGAN = deadlines.c.rule.in_(sorted(ORGAN_DEADLINES))
 _IS_STUCK = or_(
-    and_(deadlines.c.rule.in_(sorted(ORGAN_DEADLINES)), IS_OVERDUE),
-    and_(deadlines.c.rule == "violation.publication_term", WORDS_WAIT),
+    and_(_OF_ORGAN, IS_OVERDUE), and_(deadlines.c.rule == "violation.publication_term", WORDS_WAIT)
 )
 """SQL: a deadline of the organ does not run any more, but what was due is not done."""
+
+_ANSWERED_LATE = (
+    exists()
+    .where(
+        docket_entries.c.matter_id == deadlines.c.matter_id,
+        docket_entries.c.action == Action.RESPONSE,
+        docket_entries.c.entered_at >= deadlines.c.missed_at,
+    )
+    .correlate(deadlines)
+)
+_LAST_UNIT = (
+    select(docket_entries.c.member_id)
+    .where(docket_entries.c.matter_id == matters.c.id, docket_entries.c.member_id.is_not(None))
+    .order_by(docket_entries.c.number.desc())
+    .limit(1)
+    .scalar_subquery()
+)
+
+
+def _has(capacity: Capacity) -> ColumnElement[bool]:
+    return exists().where(TAKES_PART, participants.c.capacity == capacity)
+
+
+_TURNS = (
+    case((deadlines.c.rule == "dispute.answer_term", _LAST_UNIT)).label("acted_last"),
+    and_(deadlines.c.rule == "dispute.mediation_term", _has(Capacity.MEDIATOR_POOL)).label(
+        "lacks_mediator"
+    ),
+)
+"""SQL: what decides whose turn it is in a dispute."""
 
 _open = (
     select(
@@ -109,21 +148,24 @@ async def is_told(work: Work, morning: str) -> bool:
 
 
 @cache
-def _running(sight: CallerTraits, *, is_taken: bool = False, mine: bool = False) -> Select[Any]:
-    """Select the running deadlines of the matters that the caller can see, the next first. For officers also those that are stuck.
+def _running(
+    sight: CallerTraits, *, is_taken: bool = False, mine: bool = False, of_one: bool = False
+) -> Select[Any]:
+    """Select the deadlines of the matters that the caller can see, the next first: those that run, and those still owed.
 
-    ``is_taken``: only of those that it has taken on. ``mine``: only those that bind it.
+    ``is_taken``: only of those that it has taken on. ``mine``: only those that bind it. ``of_one``: only of the matter ``about``.
     """
     is_mine = _is_mine(sight)
     found = (
         select(*deadlines.c["matter_id", "rule"])
         .join(matters, matters.c.id == deadlines.c.matter_id)
         .where(
-            or_(IS_RUNNING, _IS_STUCK) if Capacity.ORGAN in sight.by_role else IS_RUNNING,
+            or_(IS_RUNNING, _is_owed(sight)),
             deadlines.c.ends_at > bindparam("after", type_=Instant),
             deadlines.c.ends_at <= bindparam("until", type_=Instant),
             visible_to(sight, of_any_kind=True),
             *((is_mine,) if mine else ()),
+            *((matters.c.id == bindparam("about"),) if of_one else ()),
             *((IS_TAKEN_BY_CALLER,) if is_taken else ()),
             *(() if sight.by_role else (~IS_INFORMANT,)),
         )
@@ -137,6 +179,7 @@ def _running(sight: CallerTraits, *, is_taken: bool = False, mine: bool = False)
             *matters.c["id", "status", "rulebook_version"],
             IS_RUNNING.label("is_running"),
             is_mine.label("is_mine"),
+            *_TURNS,
             title_for(sight, of_any_kind=True),
             *involvement_for(sight),
         )
@@ -145,10 +188,20 @@ def _running(sight: CallerTraits, *, is_taken: bool = False, mine: bool = False)
     )
 
 
+def _is_owed(sight: CallerTraits) -> ColumnElement[bool]:
+    """SQL: a deadline is over, but stays. Officers and the authority see what the organ owes, and a unit what it owes itself."""
+    if Capacity.ORGAN in sight.by_role:
+        return _IS_STUCK
+    if sight.by_role:
+        return and_(_OF_ORGAN, IS_OVERDUE)
+    return and_(~_OF_ORGAN, IS_OVERDUE, _is_mine(sight), ~_ANSWERED_LATE)
+
+
 def _is_mine(sight: CallerTraits) -> ColumnElement[bool]:
     """SQL: a deadline binds the caller. Until an officer has taken on a matter, its deadlines bind all officers.
 
-    So do those of a report that was screened before, and of a published case: they can need another officer.
+    So do those of a report that was screened before, of a case that lacks the officer for its next step, and all that do not
+    run any more: they can need another officer.
     """
     by_name = exists().where(
         TAKES_PART,
@@ -158,10 +211,9 @@ def _is_mine(sight: CallerTraits) -> ColumnElement[bool]:
     mine = or_(by_name, and_(deadlines.c.matter_id.startswith(INSPECTION.prefix), MUST_ANSWER))
     if Capacity.ORGAN not in sight.by_role:
         return mine
-    is_for_all = or_(
-        ~IS_TAKEN, matters.c.id.startswith(REPORT.prefix), matters.c.status == CaseStatus.PUBLISHED
-    )
-    return or_(mine, and_(deadlines.c.rule.in_(sorted(ORGAN_DEADLINES)), is_for_all))
+    vacant = (and_(matters.c.status == status, ~_has(who)) for status, who in NEEDED_IN.items())
+    is_for_all = or_(~IS_RUNNING, ~IS_TAKEN, matters.c.id.startswith(REPORT.prefix), *vacant)
+    return or_(mine, and_(_OF_ORGAN, is_for_all))
 
 
 async def coming(reading: Reading, actor: Actor, span: Span) -> list[Due]:
@@ -172,7 +224,8 @@ async def coming(reading: Reading, actor: Actor, span: Span) -> list[Due]:
     asked = {"after": span.after, "until": span.until, "limit": span.limit + 1, **caller(actor)}
     sight = CallerTraits.of(actor)
     if actor.member_id is not None or actor.roles:
-        rows = await reading.rows(_running(sight, mine=span.mine), **asked)
+        asked |= {"about": span.about.rpartition("/")[2]} if span.about else {}
+        rows = await reading.rows(_running(sight, mine=span.mine, of_one=bool(span.about)), **asked)
         return [_due(row, actor, reading) for row in rows]
     found = list[Due]()
     for side in (CallerTraits(0), CallerTraits.ORGAN):
@@ -186,7 +239,7 @@ def _due(row: Any, actor: Actor, reading: Reading) -> Due:
     deadline = Deadline(row.rule, row.article, row.due_on, row.ends_at, row.remind_at)
     rule = DEADLINES[row.rule]
     withheld = withheld_in(row, actor) if row.rule in ORGAN_DEADLINES else {}
-    waits = "second_officer" if row.status == CaseStatus.PUBLISHED else "waiting"
+    waits = "second_officer" if row.status == CaseStatus.PUBLISHED else WAITING
     return Due(
         path=f"{procedure_of(row.id).path}/{row.id}",
         title_zh=row.title,
@@ -197,4 +250,14 @@ def _due(row: Any, actor: Actor, reading: Reading) -> Due:
         then=rule.then if row.is_running else waits,
         reminders=tuple(reminders_of(deadline, reading.zone)),
         withheld={a: why for a, why in withheld.items() if a != Action.DISCONTINUANCE},
+        waits_for=_waits_for(row, actor),
     )
+
+
+def _waits_for(row: Any, actor: Actor) -> str | None:
+    """Whose turn it is in a dispute, if it is not that of the caller's unit."""
+    if actor.member_id is None or not row.is_mine:
+        return None
+    if row.lacks_mediator:
+        return Capacity.MEDIATOR_POOL
+    return "other_party" if row.acted_last == actor.member_id else None

@@ -21,7 +21,7 @@ from shared.db.rulebooks import rulebook_in_force
 from shared.db.statements import NOW
 from shared.db.work import Reading
 from shared.kernel.actor import Actor, Role, subject_of
-from shared.kernel.agenda import Due, Span
+from shared.kernel.agenda import WAITING, Due, Span
 from shared.kernel.rulebook import Rulebook
 from shared.kernel.terms import end_of, start_of
 
@@ -91,7 +91,7 @@ def _applications(rows: Any, actor: Actor, reading: Reading) -> Iterator[Due]:
     for row in rows:
         term = TERMS[row.status]
         is_review = row.status is ApplicationStatus.SUBMITTED
-        last_day = row.review_due_on if is_review else row.signature_due_on
+        ends_at = end_of(row.review_due_on if is_review else row.signature_due_on, reading.zone)
         application, by = from_row(Application, row), subject_of(actor)
         is_registrar = actor.has(Role.REGISTRAR)
         withheld = withheld_on_application(application, by, row.now, is_registrar=is_registrar)
@@ -101,10 +101,10 @@ def _applications(rows: Any, actor: Actor, reading: Reading) -> Iterator[Due]:
             title_zh=row.particulars.legal_name_zh,
             title_en=row.particulars.legal_name_en,
             basis=replace(row.review_basis, rule=REVIEW_TERM if is_review else SIGNATURE_TERM),
-            ends_at=end_of(last_day, reading.zone),
+            ends_at=ends_at,
             binds=term.binds,
             is_mine=is_registrar if is_review else is_bound,
-            then=term.then,
+            then=WAITING if is_review and ends_at <= row.now else term.then,
             withheld={a: refusal for a, refusal in withheld.items() if a == term.action},
         )
 

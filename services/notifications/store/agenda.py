@@ -20,7 +20,7 @@ from shared.db.rows import from_row
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.work import Reading
 from shared.kernel.actor import Actor, Role
-from shared.kernel.agenda import Due, Span
+from shared.kernel.agenda import WAITING, Due, Span
 from shared.kernel.rulebook import Rulebook
 from shared.kernel.terms import civil_day, end_of, morning_of, start_of
 
@@ -56,7 +56,7 @@ async def coming(reading: Reading, actor: Actor, span: Span) -> list[Due]:
         )
         for row in rows
     )
-    return [due for due in found if today < due.ends_at]
+    return [due if today < due.ends_at else replace(due, then=WAITING) for due in found]
 
 
 def _ahead(
@@ -73,6 +73,7 @@ def _ahead(
         binds=("secretary",),
         is_mine=True,
         then="issue",
+        waits_for="time",
     )
     issued_on = civil_day(issue_at, zone)
     if deadline := circular.deadline_from(rulebook, issued_on):
