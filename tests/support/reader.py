@@ -7,6 +7,7 @@ import httpx
 from markupsafe import Markup
 
 from deploy.embedded.caller import Caller, path_of
+from deploy.portal.app import DONE
 from deploy.portal.sign_in import MEMBER, TOKEN
 from shared.kernel.actor import Role
 from tests.support.topologies import Suite
@@ -47,6 +48,14 @@ class Reader:
         """Send the form of ``act`` on an English page."""
         form = {"act": act, **fields}
         return await self._http.post(f"/en{path}", data=form, headers=self._headers)
+
+    async def done(self, path: str, act: str, **fields: Any) -> str:
+        """Send the form, and read what the next page says about it."""
+        sent = await self.send(path, act, **fields)
+        assert sent.status_code == 303, sent.text
+        cookies = f"{self._headers['Cookie']}; {DONE}={sent.cookies[DONE]}"
+        page = await self._http.get(sent.headers["location"], headers={"Cookie": cookies})
+        return Markup(main_of(page).partition("</div>")[0]).striptags()
 
 
 def main_of(page: httpx.Response) -> str:

@@ -27,11 +27,11 @@ pytestmark = pytest.mark.timeout(600)
 
 CLOSED = timedelta(days=31)
 TASKS = {
-    "member-a": ("Vote: Tell users", "Acknowledge: ", "copies our product data"),
-    "member-b": ("Acknowledge: ", "copies our product data"),
-    "applicant": ("Your application: Hangzhou Example 1",),
-    "secretary": ("Petition: ",),
-    "secretary-2": ("Petition: ",),
+    "member-a": ("Vote: Tell users", "Acknowledgement: ", "copies our product data"),
+    "member-b": ("Acknowledgement: ", "copies our product data"),
+    "applicant": (": Hangzhou Example 1",),
+    "secretary": ("Answer a member: ",),
+    "secretary-2": ("Answer a member: ",),
     "registrar": ("Hangzhou Example 2",),
     "registrar-2": ("Waits for a second registrar",),
     "ballot_officer": ("Open ballot",),

@@ -1,0 +1,150 @@
+"""Reads the work of a visitor: the duties and first steps on the home page, and what comes next after an act."""
+
+import asyncio
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from typing import Any
+
+from deploy.portal import duties, first_steps
+from deploy.portal.api import Api
+from deploy.portal.duties import MORE, YOU, Duty, Item, of_agenda, of_object, of_status
+from deploy.portal.pages import IN_BALLOTS, IN_CASES, OFFICERS, Page
+from deploy.portal.reading import read
+
+MOST_UNITS = 10
+"""The home page reads the agendas of so many members of one person, and says how many it leaves out."""
+
+_MINE = "mine=true&days=366&limit=20"
+AGENDAS = {
+    "cases": f"member case_officer mediator: cases-agenda?{_MINE}",
+    "ballots": f"member secretary: amendments-agenda?{_MINE}",
+    "register": f"member guest registrar: membership-agenda?{_MINE}",
+    "circulars": f"member: notifications-agenda?{_MINE}",
+}
+
+QUEUES = {
+    "entries": ("registrar", "members?awaits_registrar=true", "awaits_registrar"),
+    "petitions": ("secretary", "petitions?status=submitted", "duty.petition"),
+    "forwarded": ("secretary", "petitions?status=forwarded", "duty.petition"),
+    "assessments": ("case_officer", "assessments?status=answered", "duty.assessment"),
+    "inspections": ("case_officer", "inspections?overdue=true", "duty.inspection"),
+    "ballots": ("ballot_officer", "proposals?status=open", "duty.ballot"),
+    "returned": ("member guest", "applications?status=returned", "duty.resubmission"),
+}
+"""Lists in which each item waits for their reader: who reads them, the call, and the words for the step."""
+
+LISTS = {
+    **{name: f"{who}: {call}&limit=20" for name, (who, call, _) in QUEUES.items()},
+    "mandates": "member guest: mandates?limit=200",
+    "notices": f"member {OFFICERS}: inbox?unread=true&limit=30",
+    "founding": "signed-in: founding",
+    "submitted": "member guest: applications?status=submitted&limit=20",
+    "claim_codes": "registrar: claim-codes?limit=100",
+    "endings": "registrar: endings?limit=200&cursor=*",
+    "receivers": "operator: receivers?failing=true&limit=1",
+    "sealed": "authority: oversight-reports?answered=false",
+    "supervised": "authority: cases-agenda?days=1&limit=20",
+}
+
+_OF_CASES = f"{IN_CASES}: cases-agenda"
+AGENDA_OF = {
+    **dict.fromkeys(("disputes", "reports", "violation-cases"), _OF_CASES),
+    **dict.fromkeys(("inspections", "assessments"), _OF_CASES),
+    **dict.fromkeys(("applications", "endings", "members"), "signed-in: membership-agenda"),
+    "proposals": f"{IN_BALLOTS}: amendments-agenda",
+    "circulars": "secretary: notifications-agenda",
+}
+"""The agenda that has the last days of an object, by the first part of its path."""
+
+
+async def read_work(api: Api, shown: Mapping[str, Any]) -> dict[str, Any]:
+    """What the home page shows to a visitor who has signed in. ``shown``: the results of its calls. Raises Refused."""
+    me = api.visitor
+    found, own, progress = await asyncio.gather(
+        _read(api, LISTS), _read(api, AGENDAS), _read(api, first_steps.calls_for(shown))
+    )
+    units = {one["member_id"]: one for one in _listed(found["mandates"])}
+    others = sorted((u for id, u in units.items() if id != me.member), key=_has_left)
+    included = others[: MOST_UNITS - 1]
+    theirs = await asyncio.gather(
+        *(_read(api.acting_for(unit["member_id"]), AGENDAS) for unit in included)
+    )
+    chosen = units.get(me.member) if others else None
+    waiting = [*duties.of_unit(own.values(), chosen), *_in_lists(found), *_supervised(found)]
+    for unit, agendas in zip(included, theirs, strict=True):
+        waiting += duties.of_unit(agendas.values(), unit)
+    return {
+        "duties": duties.in_order(waiting),
+        "units_left_out": len(others) - len(included),
+        "news": duties.news_in(_listed(found["notices"])),
+        "steps": first_steps.steps_for(me, units.get(me.member), {**shown, **progress}),
+    }
+
+
+async def read_next(api: Api, item: Item | None) -> list[Duty]:
+    """What comes next for the object of an act. For a report that has led to a case, this is the case. Raises Refused."""
+    if not item:
+        return []
+    path = duties.path_of(item.get("url", ""))
+    if item.get("object") == "report" and item.get("case_id") and api.visitor.roles:
+        path = f"violation-cases/{item['case_id']}"
+    agenda = AGENDA_OF.get(path.partition("/")[0])
+    found = await _read(api, {"due": f"{agenda}?days=366&about={path}"} if agenda else {})
+    steps = [of_agenda(due) for due in _listed(found.get("due"))] or list(of_status(item))
+    details = item.get("details") or {}
+    endings = details.get("announced_endings", ())
+    if details.get("awaited_correction") or any(one["is_unconfirmed"] for one in endings):
+        steps.append(of_object(item, "duty.ending", ("second_registrar",)))
+    if item.get("object") == "circular" and item["status"] == "issued" and item["acknowledge_by"]:
+        asked = of_object(item, "circular.acknowledgement_term", ("member",))
+        steps.append(replace(asked, due_on=item["acknowledge_by"]["on"]))
+    return steps
+
+
+def _in_lists(found: Mapping[str, Any]) -> Iterator[Duty]:
+    """The duties that no agenda has."""
+    for name, (_, call, what) in QUEUES.items():
+        yield from (of_object(item, what) for item in _listed(found[name]))
+        if found[name] and found[name]["next_cursor"]:
+            yield Duty(call, MORE)
+    for application in _listed(found["submitted"]):
+        yield from of_status(application)
+    yield from (duty for duty in of_status(found["founding"] or {}) if duty.who == YOU)
+    for batch in _listed(found["claim_codes"]):
+        what = "duty.representatives" if batch["addresses"] else "duty.claim_codes"
+        yield from _for_second_registrar(batch, "release", what)
+    for ending in _listed(found["endings"]):
+        yield from _for_second_registrar(ending, "confirmation", "duty.ending")
+    if _listed(found["receivers"]):
+        yield Duty("operator#receivers", "duty.receivers")
+
+
+def _for_second_registrar(item: Item, action: str, what: str) -> Iterator[Duty]:
+    """The first registrar sees it, too: nobody else may know that it waits."""
+    if action in item["allowed_actions"]:
+        yield of_object(item, what)
+    elif any(one["action"] == action for one in item["withheld_actions"]):
+        yield of_object(item, what, ("second_registrar",))
+
+
+def _supervised(found: Mapping[str, Any]) -> Iterator[Duty]:
+    """What the authority must answer, and what the organ is late with."""
+    if sealed := _listed(found["sealed"]):
+        count = f"{len(sealed)}{'+' if found['sealed']['next_cursor'] else ''}"
+        yield Duty("oversight-reports", "duty.sealed", (count, count))
+    late = [duty for duty in map(of_agenda, _listed(found["supervised"])) if duty.is_overdue]
+    yield from late
+    if late and found["supervised"]["has_more"]:
+        yield Duty("agenda", MORE)
+
+
+async def _read(api: Api, calls: Mapping[str, str]) -> dict[str, Any]:
+    return await read(Page("/", "home", calls), api, {"query": ""})
+
+
+def _listed(page: Item | None) -> list[Item]:
+    return page["items"] if page else []
+
+
+def _has_left(mandate: Item) -> bool:
+    return not mandate["is_member"]

@@ -1,0 +1,193 @@
+"""The home page says what waits, and the page after an act says what comes next."""
+
+import re
+from collections.abc import AsyncIterator
+from html import unescape
+from typing import Any
+
+import pytest
+import pytest_asyncio
+from markupsafe import Markup
+
+from deploy.embedded.association import NO_CONFLICT, TEXT, finding
+from deploy.embedded.caller import path_of
+from deploy.portal.home import MOST_UNITS
+from deploy.portal.sign_in import MEMBER
+from shared.kernel.actor import Role
+from shared.kernel.ids import short_id
+from tests.support.association import Story, association, with_convention
+from tests.support.eventually import eventually
+from tests.support.postgres import TestPostgres
+from tests.support.reader import Reader, page_of
+from tests.support.topologies import Suite, embedded
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+A, B, C = range(3)
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def suite(postgres: TestPostgres) -> AsyncIterator[Suite]:
+    """All services in one process, without members and without a text, as the first test needs them."""
+    async with embedded(postgres) as suite:
+        yield suite
+
+
+async def lines(reader: Reader, heading: str = "Waiting for you") -> list[str]:
+    """The lines under a heading of the home page."""
+    section = (await reader.html("/")).partition(f">{heading}</h")[2].partition("</section>")[0]
+    return [Markup(line).striptags() for line in re.findall(r"<li.*?</li>", section, re.S)]
+
+
+async def about(reader: Reader, matter: dict[str, Any]) -> list[str]:
+    return [line for line in await lines(reader) if short_id(matter["id"]) in line]
+
+
+async def issue_circular(story: Story, **audience: Any) -> None:
+    secretary, words = story.holder(Role.SECRETARY), {"zh": "请执行。", "en": "Read me"}
+    draft = {"category": "regulation", "title": words, "body": words, "audience": audience}
+    made = await secretary.post(
+        "/v1/circulars", {**draft, "acknowledgement_required": True}, expect=201
+    )
+    await secretary.act(made, "issue")
+
+
+async def test_an_association_and_its_members_are_led_through_their_first_steps(
+    suite: Suite,
+) -> None:
+    async def done(reader: Reader) -> list[bool]:
+        return ["✓" in line for line in await lines(reader, "First steps")]
+
+    async def follow_links(reader: Reader) -> None:
+        steps = (await reader.html("/")).partition("First steps")[2].partition("</section>")[0]
+        for link in re.findall('href="/en([^"]+)"', steps):
+            assert "<form" in await reader.html(unescape(link)) or "?" not in link
+
+    officer = Reader(suite, "founder", Role.SECRETARY, Role.REGISTRAR)
+    assert await done(officer) == [False] * 4
+    assert "Nothing waits" not in await officer.text("/")
+    await follow_links(officer)
+    await with_convention(suite)
+    async with association(suite, 1) as story:
+        assert await done(officer) == [True, True, True, False]
+        await issue_circular(story, kind="all")
+        assert await done(officer) == []
+
+        member = Reader.of_unit(suite, story.units[A])
+        assert await done(member) == [False] * 3
+        await follow_links(member)
+        invited = {"kind": "entrusted", "name": "李敏", "scopes": ["all"]}
+        await member.api.post(f"/v1/members/{story.units[A]}/invitations", invited, expect=201)
+        assert await done(member) == [True, False, False]
+        assert "<svg" in await Reader(suite).html("/")
+        assert "<svg" not in await member.html("/")
+
+
+async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> None:
+    await with_convention(suite)
+    async with association(suite, 3) as story:
+        unit = Reader.of_unit(suite, story.units[B])
+        officer = Reader(suite, "had no part", Role.CASE_OFFICER)
+        secretary = Reader(suite, "did not propose", Role.SECRETARY)
+        authority = Reader(suite, "authority", Role.AUTHORITY)
+        change = {"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}
+        draft = {"base_version": 1, "changes": [change], "title": {"zh": "修改"}}
+        proposal = await story.holder(Role.SECRETARY).post(
+            "/v1/proposals", {**draft, "reasons": {"zh": TEXT}}, expect=201
+        )
+        assert await lines(unit) == []  # the ballot is not open yet
+
+        decided, unanswered = await story.case(A), await story.case(B)
+        for case in (decided, unanswered):
+            await story.take(1, case, "investigator")
+            await story.do(story.officer(1), case, "service", text=TEXT)
+        await story.do(story.unit(A), decided, "response", text=TEXT, complete=True)
+        assert await about(officer, decided) == []
+        found = {"text": TEXT, "findings": [finding(1)], "intended": None}
+        await story.do(story.officer(1), decided, "findings", **found)
+        assert await about(officer, decided) != []  # the investigator cannot decide
+        await story.do(story.unit(A), decided, "response", text=TEXT, complete=True)
+        await story.take(2, decided, "decider")
+        await story.do(story.officer(2), decided, "decision", text=TEXT, measure=None)
+        await issue_circular(story, kind="all")
+        await story.days(16)
+        for member in await story.public().pages("/v1/members"):
+            voter = Reader.of_unit(suite, member["id"]).api
+            await voter.put(f"{path_of(proposal)}/vote", {"choice": "for"})
+        await story.days(65)
+        await story.dispute(A, B)
+
+        *late, running = await lines(unit)
+        assert sorted(line.partition(":")[0] for line in late) == ["Acknowledgement", "Response"]
+        assert all("Overdue was due on" in line for line in late)
+        assert running.startswith("Answer to the dispute")
+        assert "Overdue" not in running
+        assert "Read me" not in " ".join(await lines(unit, "Unread news"))
+        for reader in (officer, authority):
+            (line,) = await about(reader, decided)
+            assert re.match("Publication: .* Overdue was due on", line)
+        assert re.match("Publish the amendment: 修改 Overdue", (await lines(secretary))[0])
+
+        await story.do(story.unit(B), unanswered, "response", text=TEXT)
+        (notice,) = await unit.api.pages("/v1/inbox?unacknowledged=true")
+        await unit.api.post(f"{path_of(notice)}/acknowledgement")
+        await story.do(story.officer(2), decided, "publication", text={"zh": TEXT})
+        await secretary.api.post(f"{path_of(proposal)}/promulgation", {})
+        assert await lines(unit) == [running]
+        assert await about(officer, decided) == await about(authority, decided) == []
+        assert await lines(secretary) == []
+
+
+async def test_a_party_reads_whose_turn_it_is_and_has_a_duty_only_in_its_own(suite: Suite) -> None:
+    await with_convention(suite)
+    async with association(suite, 3) as story:
+        first, second = (Reader.of_unit(suite, story.units[place]) for place in (A, B))
+        dispute, other = await story.dispute(A, B), await story.dispute(C, B)
+        page = page_of(dispute)
+        assert [len(await about(party, dispute)) for party in (first, second)] == [0, 1]
+
+        said = await second.done(page, f"POST {page[1:]}/response", text=TEXT)
+        assert said.count("Answer to the dispute") == 1, other
+        assert re.search(r"Who: the other side · by \d+ \w+ \d+ · then the dispute ends", said)
+        assert "You can do so several times" not in said
+        assert [len(await about(party, dispute)) for party in (first, second)] == [1, 0]
+
+        await story.do(story.unit(A), dispute, "mediation-consent")
+        said = await second.done(page, f"POST {page[1:]}/mediation-consent")
+        assert "Next: Mediation · Who: a mediator, who has yet to take it on · by " in said
+        assert await about(first, dispute) == await about(second, dispute) == []
+        await story.do(story.mediator(), dispute, "assignment", **NO_CONFLICT)
+        assert len(await about(first, dispute)) == 1
+
+        said = await first.done("/petitions", "POST petitions", title="建议", text=TEXT)
+        assert "Status now: submitted. Next: Answer a member · Who: a secretary" in said
+
+
+async def test_a_person_sees_the_duties_of_all_units_and_acts_for_the_right_one(
+    suite: Suite,
+) -> None:
+    await with_convention(suite)
+    async with association(suite, MOST_UNITS + 1) as story:
+        counsel = Reader(suite, "counsel", member=story.units[A])
+
+        async def entrust(place: int) -> None:
+            mandate = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "counsel"}}
+            path = f"/v1/members/{story.units[place]}/representatives"
+            await story.unit(place).post(path, {**mandate, "scopes": ["all"]}, expect=201)
+
+        for place in (A, B):
+            await entrust(place)
+        dispute = await story.dispute(C, B)
+        (line,) = await eventually(lambda: about(counsel, dispute))
+        unit = await story.public().get(f"/v1/members/{story.units[B]}")
+        assert line.endswith(f"for {unit['legal_name_en']}")
+        button = r'<form method="post" action="([^"]+)"><button name="act_for" value="(\w+)"'
+        ((action, member),) = re.findall(button, await counsel.html("/"))
+        switched = await counsel.send(f"/{action}", "", act_for=member)
+        assert switched.headers["location"] == f"/en{page_of(dispute)}"
+        assert switched.cookies[MEMBER] == story.units[B]
+
+        assert "leaves out" not in await counsel.text("/")
+        for place in range(C, MOST_UNITS + 1):
+            await entrust(place)
+        assert "This list leaves out 1 of the units" in await counsel.text("/")
