@@ -4,9 +4,12 @@ import asyncio
 import json
 import re
 from collections.abc import Callable, Coroutine, Iterator, Mapping, Sequence
-from typing import Any
+from pathlib import Path
+from types import NoneType, UnionType
+from typing import Annotated, Any, Union, get_args, get_origin
 
 from fastapi import Request, Response
+from pydantic import BaseModel
 
 from shared.http.spreadsheet import CSV, XLSX, as_csv, as_xlsx
 
@@ -20,6 +23,14 @@ VERSION_MARK = "v"
 """Stands before versions, which are then text that spreadsheet programs do not change."""
 
 _INSTANT = re.compile(r"(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d(?:\.\d+)?)Z")
+
+_RECORDS = Path(__file__).with_name("released_columns.txt").read_text("utf-8").splitlines()
+RELEASED = {
+    operation: re.compile("|".join(columns.split()))
+    for operations, _, columns in (line.partition(" | ") for line in _RECORDS if line[0] != "#")
+    for operation in operations.split()
+}
+"""For the name of each released list, what matches the names of its released columns."""
 
 
 class ReleasedColumns:
@@ -48,8 +59,8 @@ def _released_columns(request: Request) -> Sequence[str]:
     return getattr(request.state, "released_columns", ())
 
 
-def with_tables(handle: Handle) -> Handle:
-    """``handle``, which returns a page of items as JSON, also for callers who want a spreadsheet."""
+def with_tables(handle: Handle, operation: str, page: type[BaseModel]) -> Handle:
+    """``handle``, which returns a ``page`` of items as JSON, also for callers who want a spreadsheet."""
 
     async def respond(request: Request) -> Response:
         response = await handle(request)
@@ -58,7 +69,9 @@ def with_tables(handle: Handle) -> Handle:
         if kind is None:
             return response
         name = request.url.path.rpartition("/")[2]
-        content = await asyncio.to_thread(_table, bytes(response.body), kind, columns)
+        (view,) = get_args(page.model_fields["items"].annotation)
+        body, released = bytes(response.body), RELEASED.get(operation)
+        content = await asyncio.to_thread(_table, body, kind, view, columns, released)
         ending = "csv" if kind == CSV else "xlsx"
         headers = {
             "Vary": "Accept",
@@ -69,15 +82,38 @@ def with_tables(handle: Handle) -> Handle:
     return respond
 
 
-def _table(page: bytes, kind: str, first: Sequence[str]) -> bytes:
+def _table(
+    page: bytes, kind: str, view: Any, first: Sequence[str], released: re.Pattern[str] | None
+) -> bytes:
+    """Programs may count the columns. So later ones follow the ``released`` ones, wherever ``view`` declares them."""
     rows = [dict(_cells(item)) for item in json.loads(page)["items"]]
-    found = list(dict.fromkeys(name for row in rows for name in row))
-    columns = [*(name for name in first if name in found or not rows)]
+    shapes = rows or [dict(_cells(_blank(view, is_full=full) or {})) for full in (False, True)]
+    found = list(dict.fromkeys(name for row in shapes for name in row))
+    if released:
+        found.sort(key=lambda name: not released.fullmatch(name))
+    columns = [name for name in first if name in found]
     columns += [name for name in found if name not in first]
     cells = ([row.get(name) for name in columns] for row in rows)
     if kind == XLSX:
         return as_xlsx(columns, cells)
     return ("" if first else MARK).encode() + as_csv(columns, cells).encode()
+
+
+def _blank(kind: Any, *, is_full: bool) -> dict[str, Any] | None:
+    """The fields of a view without values, for the columns of an empty list. None for other types.
+
+    ``is_full``: also with the inner objects that can be null.
+    """
+    origin, parts = get_origin(kind), get_args(kind)
+    if origin is Annotated:
+        return _blank(parts[0], is_full=is_full)
+    if origin in (Union, UnionType) and (is_full or NoneType not in parts):
+        inner = (_blank(part, is_full=is_full) or {} for part in parts)
+        return {name: value for one in inner for name, value in one.items()} or None
+    if origin is None and isinstance(kind, type) and issubclass(kind, BaseModel):
+        fields = kind.model_fields.items()
+        return {f.alias or name: _blank(f.annotation, is_full=is_full) for name, f in fields}
+    return None
 
 
 def _cells(item: Mapping[str, Any], above: str = "") -> Iterator[tuple[str, object]]:

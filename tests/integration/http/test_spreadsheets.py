@@ -7,7 +7,7 @@ import openpyxl
 import pytest
 
 from shared.http.spreadsheet import CSV, XLSX
-from shared.http.tables import MARK
+from shared.http.tables import MARK, RELEASED
 from tests.released.surface import RELEASES
 from tests.support.requests import REQUESTS, Operation
 from tests.support.world import Who, World
@@ -42,6 +42,10 @@ async def test_every_list_is_a_spreadsheet(world: World, operation: Operation) -
     assert file.text.startswith(MARK) == is_new
     rows = list(csv.DictReader(io.StringIO(file.text.removeprefix(MARK), newline="")))
     assert len(rows) >= len(found["items"])
+    columns = next(csv.reader(file.text.removeprefix(MARK).splitlines()))
+    assert columns
+    if released := RELEASED.get(operation[1]):
+        assert columns == sorted(columns, key=lambda name: not released.fullmatch(name))
     workbook = await world.send(request, request.by, {"Accept": XLSX})
     sheet = openpyxl.load_workbook(io.BytesIO(workbook.content)).active
     assert sheet is not None

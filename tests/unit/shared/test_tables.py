@@ -3,10 +3,12 @@
 import csv
 import io
 import json
+import re
 from typing import Any
 
 import openpyxl
 import pytest
+from pydantic import BaseModel
 
 from shared.http.spreadsheet import MOST_CHARACTERS, as_xlsx
 from shared.http.tables import MARK, _table
@@ -28,9 +30,23 @@ ITEM = {
 }
 
 
-def rows(kind: str, *items: dict[str, Any], first: tuple[str, ...] = ()) -> list[list[Any]]:
+class Person(BaseModel):
+    sub: str
+
+
+class Item(BaseModel):
+    at: str
+    url: str
+    by: Person | None
+    people: list[Person]
+    id: str
+
+
+def rows(
+    kind: str, *items: dict[str, Any], first: tuple[str, ...] = (), released: str = ".*"
+) -> list[list[Any]]:
     """The cells of a table with ``items``."""
-    table = _table(json.dumps({"items": items}).encode(), kind, first)
+    table = _table(json.dumps({"items": items}).encode(), kind, Item, first, re.compile(released))
     if kind == "text/csv":
         return list(csv.reader(io.StringIO(table.decode(), newline="")))
     sheet = openpyxl.load_workbook(io.BytesIO(table)).active
@@ -59,7 +75,17 @@ def test_each_field_is_a_column_and_inner_objects_have_several() -> None:
 
 def test_a_csv_file_begins_with_a_byte_order_mark_unless_programs_know_it_without() -> None:
     assert rows("text/csv", ITEM)[0][0] == f"{MARK}id"
-    assert rows("text/csv", first=("id", "at")) == [["id", "at"]]
+    assert rows("text/csv", ITEM, first=("id", "at"))[0][0] == "id"
+
+
+def test_an_empty_list_has_all_columns_that_an_item_can_have() -> None:
+    assert rows("text/csv", first=("id",)) == [["id", "at", "by", "people", "by_sub"]]
+
+
+def test_new_columns_follow_also_those_that_only_a_later_row_has() -> None:
+    items = {"id": 1, "new": 1, "by": None}, {"id": 2, "new": 2, "by": {"sub": "a"}}
+    header, *_ = rows("text/csv", *items, first=("id",), released="id|by|by_sub")
+    assert header == ["id", "by", "by_sub", "new"]
 
 
 @pytest.mark.parametrize("text", ["=1+1", "911100006000373410", "#N/A", "@SUM(1)", "-1", "TRUE"])
