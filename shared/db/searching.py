@@ -1,5 +1,6 @@
 """Searches for names and titles in the form of ``searchable.sql``. Tables keep that form beside the text."""
 
+import re
 from typing import Any
 
 from sqlalchemy import (
@@ -29,7 +30,11 @@ _LETTERS = select(func.array_to_string(_WORDS, "")).scalar_subquery()
 """Empty if only punctuation was typed, which finds nothing."""
 
 _word = func.unnest(_WORDS, type_=Text).column_valued("word")
-_Q = select(func.searchable(bindparam("q", type_=Text))).scalar_subquery()
+
+
+def words_of(q: str | None) -> list[str]:
+    """The parameter ``words`` for what a person has typed."""
+    return re.split(r"[\s,，、;；]+", q) if q else []
 
 
 def searched(name: str, *texts: str) -> Column[Any]:
@@ -43,16 +48,11 @@ def has_all_words(
 ) -> ColumnElement[bool]:
     """SQL: one of the searchable ``texts``, or the ``code``, has each of the parameter ``words``.
 
-    ``within``: the tables of the query.
+    Their order does not matter. Together they can also be a code that was typed with spaces. ``within``: the tables of the query.
     """
     is_there = or_(*(func.strpos(text, _word) > 0 for text in texts), _is_in_code(_word, code))
     missing = select(_word).where(~func.coalesce(is_there, False)).correlate(*within)
-    return and_(_LETTERS != "", ~exists(missing))
-
-
-def has_q(text: ColumnElement[Any], code: Any = NO_CODE) -> ColumnElement[bool]:
-    """SQL: the searchable ``text``, or the ``code``, has the parameter ``q``."""
-    return or_(and_(_Q != "", func.strpos(text, _Q) > 0), _is_in_code(_Q, code))
+    return and_(_LETTERS != "", or_(~exists(missing), _is_in_code(_LETTERS, code)))
 
 
 def _is_in_code(typed: Any, code: Any) -> ColumnElement[bool]:

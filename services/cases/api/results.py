@@ -20,6 +20,7 @@ from services.cases.domain.result import beginning_of, versions_applied
 from services.cases.store.results import EDITIONS, latest_results
 from services.cases.store.said import filled
 from services.cases.usecases import results
+from shared.db.searching import words_of
 from shared.http.access import PUBLIC_ACCESS, Access
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import WorkRoute
@@ -65,7 +66,7 @@ async def list_case_results(
     ] = None,
 ) -> Page[ResultOut]:
     """The latest edition of each result, newest first. Result numbers have no gaps."""
-    filters = {"provision": provision, "measure": measure, "year": year, "words": q and q.split()}
+    filters = {"provision": provision, "measure": measure, "year": year, "words": words_of(q)}
     given: dict[str, Any] = {name: value for name, value in filters.items() if value}
     return await pager.page(
         desk.reading,

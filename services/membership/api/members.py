@@ -23,6 +23,7 @@ from services.membership.store.queries import MemberOrder
 from services.membership.usecases import members as usecases
 from shared.contracts.base import SectorKey
 from shared.db.rulebooks import rulebook_in_force
+from shared.db.searching import words_of
 from shared.http.access import RoleMissing
 from shared.http.etags import RequiredIfMatch
 from shared.http.files import BYTES, FILE_RESPONSE, download_headers
@@ -92,7 +93,7 @@ async def list_members(
         "awaits_registrar": awaits_registrar,
         "with_people": is_registrar,
     }
-    wanted: dict[str, Any] = {"day": as_of, "sector": sector, "words": (q or "").split()}
+    wanted: dict[str, Any] = {"day": as_of, "sector": sector, "words": words_of(q)}
     page = await pager.page(
         desk.reading, queries.register_of(**shape, order=sort), desk.listed_member, **wanted
     )

@@ -45,7 +45,7 @@ from services.membership.store.tables import (
 )
 from shared.db.acts import BACKUPS, acts
 from shared.db.mandates import is_valid_at
-from shared.db.searching import has_all_words, has_q
+from shared.db.searching import has_all_words
 from shared.db.statements import NOW, TODAY
 from shared.db.work import Reading
 from shared.http.metrics import DEADLINES_MISSED, Gauges
@@ -113,14 +113,15 @@ def applications_of(
     """Applications, newest first, each with the instant ``now``.
 
     ``one``, ``party``, ``status``, ``q``: whether the query filters by id, by the ``subject`` of a party, by status, and by
-    a part of the names or of the identifier. Their values are parameters. Without ``party``, ``others`` has the ids
+    ``words`` of the names or of the identifier. Their values are parameters. Without ``party``, ``others`` has the ids
     of the other applications in progress for the same legal entity.
     """
     statement = select(applications, NOW.label("now")).order_by(applications.c.id.desc())
     if not party:
         statement = statement.add_columns(_OTHERS.label("others"))
     if q:
-        statement = statement.where(has_q(applications.c.searched_names, applications.c.identifier))
+        names, code = applications.c["searched_names", "identifier"]
+        statement = statement.where(has_all_words(names, within=[applications], code=code))
     if one:
         statement = statement.where(applications.c.id == bindparam("id"))
     if status:

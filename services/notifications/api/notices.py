@@ -12,6 +12,7 @@ from services.notifications.api.schemas.addressees import (
 )
 from services.notifications.store import addressees
 from services.notifications.store.addressees import Acknowledgements
+from services.notifications.store.searching import sought
 from services.notifications.wording.templates import OPEN_TYPES
 from shared.http.access import role
 from shared.http.dependencies import id_path
@@ -39,9 +40,12 @@ async def list_notices(
         Line | None, Query(description="The id of the circular, proposal, … concerned.")
     ] = None,
     kind: Annotated[Line | None, Query(description="The event type.")] = None,
+    q: Annotated[
+        Line | None, Query(description="Words in the title, or the number in any spelling.")
+    ] = None,
 ) -> Page[IssuedNoticeOut]:
     """Notices that would reveal the parties of a case or who has voted are left out."""
-    wanted = {"about_id": about_id, "kind": kind}
+    wanted = {"about_id": about_id, "kind": kind, "q": q}
     filters: dict[str, Any] = {name: value for name, value in wanted.items() if value}
     return await pager.page(
         desk.reading,
@@ -49,6 +53,7 @@ async def list_notices(
         lambda row: IssuedNoticeOut.of(row, desk.url),
         kinds=OPEN_TYPES,
         **filters,
+        **sought(q),
     )
 
 

@@ -18,6 +18,7 @@ from services.notifications.domain.petition import Petition, Step, StepKind
 from services.notifications.store import petitions as store
 from services.notifications.usecases import petitions
 from shared.db.rows import from_row
+from shared.db.searching import words_of
 from shared.http.access import Access, role
 from shared.http.dependencies import id_path
 from shared.http.paging import CurrentPager, Page
@@ -54,10 +55,10 @@ async def list_petitions(
     status: Annotated[
         PetitionStatus | None, Query(description="Only petitions with this status.")
     ] = None,
-    q: Annotated[Line | None, Query(description="A part of the title.")] = None,
+    q: Annotated[Line | None, Query(description="Words in the title.")] = None,
 ) -> Page[PetitionOut]:
     """The secretary sees all petitions, a unit only its own."""
-    wanted = {"status": status, "q": q}
+    wanted = {"status": status, "words": words_of(q)}
     filters = _seen_by(desk) | {name: value for name, value in wanted.items() if value}
     return await pager.page(
         desk.reading,

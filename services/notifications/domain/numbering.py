@@ -5,9 +5,27 @@ each from 1 in every civil year. Other numbers come from the service that publis
 no number, because the others would see a gap.
 """
 
+import re
 from dataclasses import dataclass, replace
+from unicodedata import normalize
 
 CIRCULARS = "C"
+
+_BETWEEN = re.compile(r"NO\.?|[\W_年第号號期]+")
+_TYPED = re.compile(r"([A-Z])? ?(?:(20[0-9]{2}) ?)?([0-9]{1,6})")
+
+
+def numbers_meant(typed: str) -> str | None:
+    """A regular expression for the numbers that a person can mean with ``typed``. None if that is no number.
+
+    C-2026-031 is also c2026031, 2026/31, 〔2026〕31号, No. 31 and 31.
+    """
+    parts = _BETWEEN.sub(" ", normalize("NFKC", typed).upper()).split()
+    found = _TYPED.fullmatch(" ".join(parts))
+    if found is None:
+        return None
+    letter, year, sequence = found.groups()
+    return f"^{letter or '.'}-{f'{year}-' if year else '(.*-)?'}0*{int(sequence)}$"
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,6 +12,7 @@ from services.notifications.domain.lifecycle import DeliveryStatus
 from services.notifications.domain.notice import MEMBER_AUDIENCES, AudienceKind
 from services.notifications.store.audiences import WATERMARK, addressees_of, number_of, owes
 from services.notifications.store.email_tables import letters
+from services.notifications.store.searching import is_sought
 from services.notifications.store.tables import (
     notice_readings,
     notices,
@@ -36,6 +37,7 @@ _BY_ID = notices.c.id == bindparam("id")
 _FILTERS = {
     "about_id": notices.c.about_id == bindparam("about_id"),
     "kind": notices.c.kind == bindparam("kind"),
+    "q": is_sought(notices),
 }
 
 

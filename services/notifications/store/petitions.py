@@ -9,7 +9,7 @@ from sqlalchemy import ARRAY, Select, Text, any_, bindparam, select
 from services.notifications.domain.petition import Petition
 from services.notifications.store.tables import petitions
 from shared.db.rows import from_row, to_row
-from shared.db.searching import has_q
+from shared.db.searching import has_all_words
 from shared.db.work import Reading, Work
 from shared.kernel.errors import NotFound
 
@@ -23,13 +23,13 @@ _FILTERS = {
     "id": petitions.c.id == bindparam("id"),
     "member_id": petitions.c.member_id == bindparam("member_id"),
     "status": petitions.c.status == bindparam("status"),
-    "q": has_q(petitions.c.searched_title),
+    "words": has_all_words(petitions.c.searched_title, within=[petitions]),
 }
 
 
 @cache
 def petitions_shown(filters: frozenset[str]) -> Select[Any]:
-    """Select petitions, latest first. Each of the ``filters`` is also a parameter. ``q``: a part of the title."""
+    """Select petitions, latest first. Each of the ``filters`` is also a parameter. ``words``: of the title."""
     chosen = (_FILTERS[name] for name in sorted(filters))
     return select(petitions).where(*chosen).order_by(petitions.c.id.desc())
 

@@ -40,6 +40,7 @@ from services.notifications.store.audiences import (
 from services.notifications.store.coverage import is_covered
 from services.notifications.store.email_tables import missing_contacts
 from services.notifications.store.muting import is_wanted
+from services.notifications.store.searching import is_sought
 from services.notifications.store.tables import (
     circulars,
     notice_readings,
@@ -51,7 +52,6 @@ from services.notifications.store.tables import (
 from shared.db.base import IdText, SubjectText
 from shared.db.roster import roster_mandates, roster_periods
 from shared.db.rows import from_row
-from shared.db.searching import has_q
 from shared.db.statements import NOW, TODAY
 from shared.db.work import Reading
 from shared.http.metrics import Gauges
@@ -139,7 +139,7 @@ _INBOX_FILTERS = {
     "category": notices.c.category == bindparam("category", type_=notices.c.category.type),
     "covered": is_covered(earlier=False),
     "earlier": and_(notices.c.register_version < _END_OF_MANDATE, is_covered(earlier=True)),
-    "q": has_q(notices.c.searched_title),
+    "q": is_sought(notices),
 }
 _OF_OFFICERS = _INBOX_FILTERS | {"roles": true(), "unacknowledged": false()}
 
@@ -158,7 +158,7 @@ _HEADING = [c for c in notices.c if c is not notices.c.body]
 def inbox(filters: frozenset[str]) -> Select[Any]:
     """Select the notices addressed to ``member_id``, without bodies, and what it has done with each. Latest first.
 
-    The filters ``category`` and ``q`` (a part of the title) are also parameters. ``wanted``: without muted categories.
+    The filter ``category`` is also a parameter; ``q`` has those of ``sought``. ``wanted``: without muted categories.
     ``covered``: only what the mandate of ``subject`` covers. ``earlier``: the same, from before the end of the membership for
     which it was given. ``roles``: the notices for officers with one of these roles instead.
     """
@@ -253,7 +253,7 @@ _CIRCULAR_FILTERS: Mapping[str, Any] = {
     "status": circulars.c.status == bindparam("status"),
     "category": func.json_extract_path_text(circulars.c.content, "category")
     == bindparam("category"),
-    "q": has_q(circulars.c.searched_title),
+    "q": is_sought(circulars),
     "reader": and_(
         circulars.c.status == CircularStatus.ISSUED,
         or_(
