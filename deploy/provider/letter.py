@@ -6,6 +6,7 @@ from email.utils import formatdate, make_msgid
 from urllib.parse import urlsplit
 
 from services.notifications.settings import NotificationsSettings
+from shared.kernel.codes import in_groups
 from shared.mail import MailConnection
 from shared.settings import SuiteSettings, mail_server
 
@@ -42,7 +43,7 @@ class Letters:
             await server.send_message(self._written(address, code))
 
     def _written(self, address: str, code: str) -> EmailMessage:
-        shown = f"{code[:4]} {code[4:]}"
+        shown = in_groups(code)
         letter = EmailMessage()
         letter["From"], letter["To"] = self._sender, address
         letter["Subject"] = f"{shown} 登录验证码 · Your code to sign in"

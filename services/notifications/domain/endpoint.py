@@ -20,6 +20,7 @@ from services.notifications.domain.lifecycle import (
     EndpointStatus,
 )
 from services.notifications.domain.target import ROBOTS
+from shared.kernel.credit_code import normalised
 from shared.kernel.lifecycle import Lifecycle
 
 ENDPOINTS_A_MEMBER = 10
@@ -211,7 +212,7 @@ class Endpoint:
     def confirm(self, code: str, now: datetime) -> None:
         """Activate a robot, because its owner has read the challenge in the group. Raises GroupCodeWrong."""
         self._lifecycle.after(self.status, EndpointAction.CONFIRMATION)
-        if code != self.challenge:
+        if normalised(code) != self.challenge:
             raise GroupCodeWrong(pointers=["/group_code"])
         self._activate(EndpointAction.CONFIRMATION, now)
 

@@ -12,6 +12,7 @@ from services.notifications.outbound.webhooks import WebhookLine, Webhooks
 from services.notifications.store.notices import read_notice
 from services.notifications.wording.templates import EVENT_TYPES, ROBOT_CODE, email_parts
 from shared.db.work import Database
+from shared.kernel.codes import in_groups
 
 
 class SystemsAndGroups:
@@ -64,7 +65,8 @@ class RobotLine:
             if message.notice_id:
                 return parts_for_group(await read_notice(reading, message.notice_id))
             if message.is_check:
-                return email_parts(ROBOT_CODE, reading.zone, {"code": message.data["challenge"]})
+                code = in_groups(str(message.data["challenge"]))
+                return email_parts(ROBOT_CODE, reading.zone, {"code": code})
         zh, en = EVENT_TYPES[message.type].meaning
         return (
             [(f"测试：{zh}", ""), (f"Test: {en}", "")] if message.is_test else [(zh, ""), (en, "")]

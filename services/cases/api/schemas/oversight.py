@@ -4,16 +4,18 @@ Keys and digests are hexadecimal digits. Sealed (encrypted) bytes are base64.
 """
 
 import base64
+import re
 from datetime import datetime
 from typing import Annotated, Any, Self
 
-from pydantic import Field, StringConstraints, model_validator
+from pydantic import BeforeValidator, Field, StringConstraints, model_validator
 from pydantic_core import PydanticCustomError
 
 from services.cases.sealing import SealedReport
 from shared.http.bodies import LARGE_BODY_BYTES
 from shared.http.strict import Body, Line, Prose
 from shared.http.views import View, sent
+from shared.kernel.credit_code import normalised
 
 Base64 = Annotated[
     str,
@@ -25,6 +27,15 @@ Base64 = Annotated[
 Hex = Annotated[str, StringConstraints(pattern="^[0-9a-f]{64}$")]
 
 _SEALED_BY_CLIENT = {"sealed", "thread", "reply_key"}
+
+_CODE = "[A-Z2-7]{28}"
+_LOOK_ALIKES = str.maketrans("018", "OIB")
+
+
+def _as_issued(typed: object) -> object:
+    """A code in the form in which it was issued, from any spelling. What is no code stays as it is, and is refused."""
+    code = normalised(typed).translate(_LOOK_ALIKES) if isinstance(typed, str) else ""
+    return code if re.fullmatch(_CODE, code) else typed
 
 
 class AttachmentIn(Body):
@@ -49,7 +60,8 @@ class FileOversightReport(Body):
     attachments: list[AttachmentIn] = Field(default_factory=list, max_length=20)
     code: Annotated[
         str,
-        StringConstraints(pattern="^([A-Z2-7]{28})?$"),
+        StringConstraints(pattern=f"^({_CODE})?$"),
+        BeforeValidator(_as_issued),
         Field(description="To write again, the code of your earlier report."),
     ] = Field(default_factory=str)
     sealed: Annotated[
@@ -76,11 +88,11 @@ class FileOversightReport(Body):
 
 
 class FollowUp(Body):
-    """The code that you received when you filed the report."""
+    """The code that you received when you filed the report. Case, width, spaces and hyphens do not matter."""
 
     model_config = sent({"code": "A" * 28})
 
-    code: Annotated[str, StringConstraints(pattern="^[A-Z2-7]{28}$")]
+    code: Annotated[str, StringConstraints(pattern=f"^{_CODE}$"), BeforeValidator(_as_issued)]
 
 
 class AnswerOversightReport(Body):

@@ -73,7 +73,7 @@ async def add(owners: Owners, unit: str, group: Group) -> dict[str, Any]:
 
 def code_in(group: Group) -> str:
     """The code in the latest message."""
-    return re.findall(r"验证码：(\d{8})\nCode: \1\n", group.texts[-1])[0]
+    return re.findall(r"验证码：(\d{4} \d{4})\nCode: \1\n", group.texts[-1])[0]
 
 
 async def confirm(owners: Owners, unit: str, made: dict[str, Any], group: Group) -> dict[str, Any]:
@@ -135,6 +135,7 @@ async def test_the_token_of_a_robot_is_in_no_answer_table_or_log(
             shown = (await api.ask("GET", path, expect=200)).text
             assert TOKEN not in shown
             assert code not in shown
+            assert code.replace(" ", "") not in shown
         await confirm(owners, unit, made, group)
         group.is_dissolved = True
         await office.issue()
