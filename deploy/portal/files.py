@@ -1,106 +1,135 @@
 """Serves what people download: documents, spreadsheets, receipts and calendars."""
 
 from codecs import BOM_UTF8
-from collections.abc import Callable
-from urllib.parse import quote
+from collections.abc import Awaitable, Callable
+from functools import partial
+from urllib.parse import quote, unquote
 from zoneinfo import ZoneInfo
 
 import httpx
 from starlette.requests import Request
-from starlette.responses import JSONResponse, Response
+from starlette.responses import JSONResponse, PlainTextResponse, Response
 from starlette.routing import Route
 
 from deploy.portal.api import Api, Refused, Visitor
 from deploy.portal.calendar import read_calendar
+from deploy.portal.choices import Choices
 from deploy.portal.figures import read_figures
+from deploy.portal.file_names import with_ending
 from deploy.portal.lists import empty_list
+from deploy.portal.sheets import LETTERS, letters_of, read_sheet, sheet_at
+from deploy.portal.sign_in import SignIn
 from deploy.portal.words import Words
+from shared.http.files import BYTES, download_headers
 from shared.http.spreadsheet import CSV, XLSX
 
 SPREADSHEETS = {"csv": CSV, "xlsx": XLSX}
 
+Make = Callable[[Request, Api, Words], Awaitable[Response]]
+
 
 class Files:
-    """The files of the pages. ``visitor``: says who sends a request. ``has_systems``: True if people sign in by e-mail."""
+    """The files of the pages. ``has_systems``: True if people sign in by e-mail."""
 
     def __init__(
         self,
         http: httpx.AsyncClient,
         zone: ZoneInfo,
-        visitor: Callable[[Request], Visitor],
+        sign_in: SignIn | None,
+        choices: Choices,
         *,
         has_systems: bool,
     ) -> None:
         self._http = http
         self._zone = zone
-        self._visitor = visitor
+        self._sign_in = sign_in
+        self._choices = choices
         self._has_systems = has_systems
 
     def routes(self) -> list[Route]:
         """The addresses of the files."""
-        return [
-            Route("/files/{path:path}", self._file),
-            Route("/{language:str}/calendar/{secret}.ics", self._calendar),
-            Route("/{language:str}/proposals/{id}/receipt.json", self._receipt),
-            Route("/{language:str}/figures.csv", self._figures),
-            Route("/{language:str}/members.xlsx", self._empty_list),
-        ]
+        makers: dict[str, Make] = {
+            "/files/{path:path}": self._file,
+            "/{language}/sheets/{path:path}.csv": partial(self._sheet, "csv"),
+            "/{language}/sheets/{path:path}.xlsx": partial(self._sheet, "xlsx"),
+            "/{language}/calendar/{secret}.ics": self._calendar,
+            "/{language}/proposals/{id}/receipt.json": self._receipt,
+            "/{language}/figures.csv": self._figures,
+            "/{language}/members.xlsx": self._empty_list,
+        }
+        return [Route(path, partial(self._serve, make)) for path, make in makers.items()]
 
-    async def _file(self, request: Request) -> Response:
+    async def _serve(self, make: Make, request: Request) -> Response:
+        if self._sign_in and (renewal := self._sign_in.renewal(request)):
+            return renewal
+        language = "en" if request.path_params.get("language") == "en" else "zh"
+        visitor = self._sign_in.visitor(request) if self._sign_in else Visitor()
+        try:
+            return await make(
+                request, Api(self._http, visitor, language), Words(language, self._zone)
+            )
+        except Refused as refusal:
+            return PlainTextResponse(str(refusal.problem["title"]), refusal.status)
+
+    async def _file(self, request: Request, api: Api, _: Words) -> Response:
         """A file of the API, which needs the visitor's token. The ending of a list names the spreadsheet to make of it."""
-        api = Api(self._http, self._visitor(request), "zh")
-        path, _, ending = request.path_params["path"].rpartition(".")
+        path, _dot, ending = request.path_params["path"].rpartition(".")
         accept = {"Accept": SPREADSHEETS.get(ending, "*/*")}
         path = path if ending in SPREADSHEETS else request.path_params["path"]
-        try:
-            found = await api.raw("GET", path, headers=accept, params=dict(request.query_params))
-        except Refused as refusal:
-            return Response(str(refusal.problem["title"]), refusal.status)
-        return as_file(found)
+        found = await api.raw("GET", path, headers=accept, params=dict(request.query_params))
+        return _as_file(found)
 
-    async def _receipt(self, request: Request) -> Response:
+    async def _sheet(self, ending: str, request: Request, api: Api, _: Words) -> Response:
+        """A list with the words of its page."""
+        path = request.path_params["path"]
+        sheet = sheet_at(path)
+        await self._choices.refresh(api.as_public())
+        known = self._choices.of
+        own = {key: name for names in known.values() for key, name in names.items()}
+        own |= {f"sectors.{key}": name for key, name in known.get("sectors", {}).items()}
+        words = Words(api.language, self._zone, own)
+        content = await read_sheet(api, path, dict(request.query_params), words, ending)
+        return _saved(content, words.text(sheet.zh, sheet.en).unescape(), ending)
+
+    async def _receipt(self, request: Request, api: Api, _: Words) -> Response:
         """The receipt of the vote that counts, as ``gongyue verify`` reads it."""
-        api = Api(self._http, self._visitor(request), request.path_params["language"])
-        try:
-            votes = await api.get(f"proposals/{quote(request.path_params['id'], safe='')}/vote")
-        except Refused as refusal:
-            return Response(str(refusal.problem["title"]), refusal.status)
+        votes = await api.get(f"proposals/{quote(request.path_params['id'], safe='')}/vote")
         return JSONResponse(votes["items"][0], headers={"Cache-Control": "no-store"})
 
-    async def _empty_list(self, request: Request) -> Response:
+    async def _empty_list(self, _: Request, _api: Api, words: Words) -> Response:
         """A workbook with the columns of a member list."""
-        words = Words(request.path_params["language"], self._zone)
         content = empty_list(words, with_addresses=self._has_systems)
-        headers = {"Content-Disposition": 'attachment; filename="members.xlsx"'}
-        return Response(content, media_type=XLSX, headers=headers)
+        return _saved(content, words.text("会员名单", "List of members"), "xlsx")
 
-    async def _calendar(self, request: Request) -> Response:
+    async def _calendar(self, request: Request, api: Api, words: Words) -> Response:
         """A calendar, which programs read without a token."""
-        language, secret = request.path_params["language"], request.path_params["secret"]
-        api = Api(self._http, Visitor(), language)
-        try:
-            found = await read_calendar(api, secret, Words(language, self._zone), self._zone)
-        except Refused as refusal:
-            return Response(str(refusal.problem["title"]), refusal.status)
+        secret = request.path_params["secret"]
+        found = await read_calendar(api.as_public(), secret, words, self._zone)
         return Response(found, media_type="text/calendar")
 
-    async def _figures(self, request: Request) -> Response:
+    async def _figures(self, request: Request, api: Api, words: Words) -> Response:
         """The figures for the board as a spreadsheet."""
-        language = request.path_params["language"]
-        api, words = Api(self._http, self._visitor(request), language), Words(language, self._zone)
-        try:
-            found = await read_figures(api, dict(request.query_params), words)
-        except Refused as refusal:
-            return Response(str(refusal.problem["title"]), refusal.status)
-        headers = {"Content-Disposition": 'attachment; filename="figures.csv"'}
-        return Response(found, media_type="text/csv; charset=utf-8", headers=headers)
+        found = await read_figures(api, dict(request.query_params), words)
+        return _saved(found, words.text("工作数据", "Figures for the board"), "csv")
 
 
-def as_file(found: httpx.Response) -> Response:
+def as_letters(found: httpx.Response, words: Words) -> Response:
+    """The file that answers a form: access codes."""
+    return _saved(letters_of(found.text, words), words.text(LETTERS.zh, LETTERS.en), "csv")
+
+
+def _saved(content: bytes, name: str, ending: str) -> Response:
+    headers = download_headers(f"{name}.{ending}")
+    return Response(content, media_type=SPREADSHEETS[ending], headers=headers)
+
+
+def _as_file(found: httpx.Response) -> Response:
     """A file of the API. The browser runs no scripts in it."""
     kept = ("content-type", "content-disposition")
     headers = {name: found.headers[name] for name in kept if name in found.headers}
-    content = found.content
-    if headers.get("content-type", "").startswith(CSV) and not content.startswith(BOM_UTF8):
+    content, kind = found.content, headers.get("content-type", "")
+    if kind.startswith(CSV) and not content.startswith(BOM_UTF8):
         content = BOM_UTF8 + content  # for Excel
+    if kind == BYTES and (title := headers.get("content-disposition", "").partition("''")[2]):
+        headers = {"content-type": kind, **download_headers(with_ending(unquote(title), content))}
     return Response(content, headers={**headers, "Content-Security-Policy": "sandbox"})

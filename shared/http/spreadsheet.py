@@ -12,6 +12,7 @@ XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 MOST_CHARACTERS = 32_767
 """The longest text that a cell of a workbook can have."""
 TEXT_FORMAT = "@"
+WIDTH = 24
 SHORTENED = "… [shortened: the CSV file has the whole text]"
 
 CSV_RESPONSE: dict[int | str, dict[str, Any]] = {
@@ -37,7 +38,7 @@ def _without_formula(cell: object) -> str:
 def as_xlsx(columns: Sequence[str], rows: Iterable[Iterable[object]], wide: int = 0) -> bytes:
     """A workbook with a header. All cells but whole numbers are text, also identifiers of digits and what begins like a formula.
 
-    ``wide``: the number of columns that are text for what people type, too.
+    ``wide``: the number of columns for people: wide enough to be read, and text for what they type, too.
     """
     from openpyxl import Workbook  # noqa: PLC0415 - loaded only by a process that writes a workbook
     from openpyxl.cell import WriteOnlyCell  # noqa: PLC0415
@@ -47,7 +48,8 @@ def as_xlsx(columns: Sequence[str], rows: Iterable[Iterable[object]], wide: int 
     book = Workbook(write_only=True)
     sheet = book.create_sheet()
     for place in range(1, wide + 1):
-        sheet.column_dimensions[get_column_letter(place)].number_format = TEXT_FORMAT
+        column = sheet.column_dimensions[get_column_letter(place)]
+        column.number_format, column.width = TEXT_FORMAT, WIDTH
 
     def cell(value: object) -> object:
         if value is None or value == "" or (type(value) is int):

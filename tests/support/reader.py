@@ -30,9 +30,13 @@ class Reader:
         """The legal representative of an imported unit."""
         return cls(suite, f"dev:{unit}", member=unit)
 
-    async def file(self, address: str) -> bytes:
+    async def get(self, address: str) -> httpx.Response:
         """What a link on a page leads to."""
-        return (await self._http.get(address, headers=self._headers)).raise_for_status().content
+        return (await self._http.get(address, headers=self._headers)).raise_for_status()
+
+    async def file(self, address: str) -> bytes:
+        """Its content."""
+        return (await self.get(address)).content
 
     async def html(self, path: str, language: str = "en") -> str:
         """The main part of a page."""

@@ -46,8 +46,8 @@ NAMES = {
     IDENTIFIER_CONFIRMED: "确认统一社会信用代码 统一社会信用代码确认 确认信用代码 确认代码 confirmed-identifier",
     NAME_CONFIRMED: "确认名称 名称确认 确认单位名称 confirmed-name",
     "ceased_on": "退会日期 退会时间 退出日期 退出时间 left left-on",
-    "id": "",
-    "version": "",
+    "id": "名册记录编号",
+    "version": "名册记录版本",
 }
 """What each column can be called besides its own name."""
 

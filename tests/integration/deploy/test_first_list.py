@@ -11,6 +11,7 @@ from openpyxl import load_workbook
 from deploy.embedded.caller import Caller
 from deploy.embedded.member_list import invented_member_list
 from deploy.embedded.suite import SERVICES, prepare, serving
+from deploy.portal.sign_in import TOKEN
 from services.membership.domain.columns import REPRESENTATIVE_EMAIL, meaning_of
 from shared.kernel.actor import Role
 from tests.support.eventually import eventually
@@ -31,7 +32,8 @@ async def test_a_list_without_addresses_invents_no_representatives(
         suite = await asyncio.to_thread(prepare, postgres.server, port=0, keys=None)
         await stack.enter_async_context(serving(suite))
         http = await stack.enter_async_context(suite.client())
-        li = Caller(http, suite.issuer.token(sub="li@association.example", roles=[Role.REGISTRAR]))
+        token = suite.issuer.token(sub="li@association.example", roles=[Role.REGISTRAR])
+        li = Caller(http, token)
         headers = {"Content-Type": "text/csv"}
         job = await li.post(
             "/v1/imports", content=invented_member_list(3), headers=headers, expect=202
@@ -43,6 +45,14 @@ async def test_a_list_without_addresses_invents_no_representatives(
         await eventually(is_done)
         codes = await li.ask("POST", "/v1/claim-codes", {}, expect=201)
         assert len(list(csv.DictReader(io.StringIO(codes.text)))) == 3
+        form = {"act": "POST claim-codes", "also_again": "on"}
+        codes = await http.post(
+            "/en/claim-codes", data=form, headers={"Cookie": f"{TOKEN}={token}"}
+        )
+        assert codes.headers["content-disposition"].endswith("Access%20codes.csv")
+        letter, _, _ = csv.DictReader(io.StringIO(codes.content.decode("utf-8-sig")))
+        assert [len(group) for group in letter["Access code"].split()] == [4] * 7
+        assert letter["Enter it on this page"].endswith("/en/mandates")
         for language in ("zh", "en"):
             empty = load_workbook(io.BytesIO((await http.get(f"/{language}/members.xlsx")).content))
             (header,) = empty.worksheets[0].values

@@ -352,16 +352,6 @@ def test_a_damaged_token_gives_no_role_and_no_error(claims: str) -> None:
     assert not visitor.is_half_over(time.time())
 
 
-async def test_a_file_that_answers_a_form_is_downloaded(documents: list[dict[str, Any]]) -> None:
-    headers = {"Content-Type": "text/csv", "Content-Disposition": 'attachment; filename="a.csv"'}
-    file = httpx.Response(200, content=b"id,code\r\n", headers=headers)
-    form = {"act": "POST imports/imp_1/claim-codes"}
-    page, request = await send(documents, "/en/imports", form, file)
-    assert (page.status_code, page.text) == (200, "\ufeffid,code\r\n")  # for Excel
-    assert page.headers["content-disposition"] == headers["Content-Disposition"]
-    assert request.headers["authorization"] == "Bearer a.b.c"
-
-
 async def test_the_page_of_the_public_log_says_if_there_is_none() -> None:
     http = httpx.AsyncClient(
         transport=httpx.MockTransport(lambda _: NOTHING), base_url="http://api.test"

@@ -1,0 +1,157 @@
+"""Lists as spreadsheets for people: with the words of the pages, names instead of ids, and local times."""
+
+import asyncio
+import csv
+import io
+import re
+from collections.abc import AsyncIterator, Collection, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from deploy.portal.api import Api, Refused
+from deploy.portal.choices import reference_of
+from deploy.portal.pages import SECTIONS
+from deploy.portal.words import Words, table
+from shared.http.paging import MOST
+from shared.http.spreadsheet import as_csv, as_xlsx
+from shared.kernel.codes import in_groups
+
+Json = Mapping[str, Any]
+
+UNITS = ("member_id", "successor_member_id", "unit")
+KEYS = (
+    *("status", "kind", "category", "audience", "measure", "channel", "type"),
+    *("last_outcome", "sectors", "provisions"),
+)
+"""The columns whose values are names in the API. What stands in others was written by people, and is never translated."""
+
+
+@dataclass(frozen=True, slots=True)
+class Sheet:
+    """A spreadsheet. ``sheets.txt`` explains the fields."""
+
+    path: str
+    zh: str
+    en: str
+    columns: str
+
+
+SHEETS = {
+    **{s.path: Sheet(s.path, s.zh, s.en, s.columns) for s in SECTIONS if s.columns},
+    **{row[0]: Sheet(*row) for row in table("sheets.txt")},
+}
+LETTERS = SHEETS.pop("letters")
+"""The access codes for a mail merge. They are the answer to a form, and no list."""
+
+
+def sheet_at(path: str) -> Sheet:
+    """The spreadsheet of the list at ``path``. Raises Refused."""
+    sheet = SHEETS.get(re.sub(r"/[a-z]+_[0-9a-f]+/", "/*/", path))
+    if sheet is None:
+        raise Refused(404, {"title": "没有此列表。There is no such list."})
+    return sheet
+
+
+async def read_sheet(
+    api: Api, path: str, filters: Mapping[str, str], words: Words, ending: str
+) -> bytes:
+    """All items of the list at ``path`` as a file with this ``ending``, csv or xlsx. Raises Refused."""
+    sheet = sheet_at(path)
+    items = [item async for item in _all(api, path, filters)]
+    # An import takes an empty cell for a deletion, so contacts that the visitor cannot see have no columns.
+    has_contacts = all(item.get("contact") for item in items)
+    columns = [c for c in sheet.columns.split() if has_contacts or not c.startswith("contact.")]
+    ids = {item[name] for item in items for name in UNITS if name in columns and item.get(name)}
+    cells = _Cells(words, await _units(api.as_public(), ids))
+    return await asyncio.to_thread(cells.file, sheet, columns, items, ending)
+
+
+def letters_of(file: str, words: Words) -> bytes:
+    """The CSV file with access codes that the API has made, for people."""
+    items = [
+        {
+            **row,
+            "code": in_groups(row["code"]),
+            "page": row["page"].replace("/zh/", f"/{words.language}/"),
+        }
+        for row in csv.DictReader(io.StringIO(file, newline=""))
+    ]
+    return _Cells(words, {}).file(LETTERS, LETTERS.columns.split(), items, "csv")
+
+
+async def _all(api: Api, path: str, filters: Mapping[str, str]) -> AsyncIterator[Json]:
+    asked = {**filters, "limit": MOST}
+    while asked:
+        page = (await api.send("GET", path, params=asked)).body
+        for item in page["items"]:
+            yield item
+        asked = {**asked, "cursor": page["next_cursor"]} if page["next_cursor"] else {}
+
+
+async def _units(api: Api, ids: Collection[str]) -> dict[str, Json]:
+    """The present and former members with these ``ids``, from the pages of the register."""
+    found: dict[str, Json] = {}
+    for status in ("member", "ceased"):
+        if len(found) < len(ids):
+            units = _all(api, "members", {"status": status})
+            found |= {unit["id"]: unit async for unit in units if unit["id"] in ids}
+    return found
+
+
+@dataclass(frozen=True, slots=True)
+class _Cells:
+    """Writes values in the language of ``words``. ``units``: the members that they name, by id."""
+
+    words: Words
+    units: Mapping[str, Json]
+
+    def file(
+        self, sheet: Sheet, columns: Sequence[str], items: Sequence[Json], ending: str
+    ) -> bytes:
+        """The spreadsheet with a row for each item."""
+        headings = [self.words.plain(c.rpartition(".")[2], sheet.path) for c in columns]
+        rows = ([self._at(item, column) for column in columns] for item in items)
+        if ending == "xlsx":
+            return as_xlsx(headings, rows, wide=len(headings))
+        return as_csv(headings, rows).encode("utf-8-sig")  # for Excel
+
+    def _at(self, item: Json, column: str) -> object:
+        above, _, name = column.rpartition(".")
+        inner = (item.get(above) or {}) if above else item
+        return self._cell(inner[name], name) if name in inner else self._pick(inner, f"{name}_")
+
+    def _cell(self, value: Any, name: str) -> object:
+        if name == "version":
+            return f"v{value}"  # as text, which the import compares
+        if isinstance(value, bool):
+            return self.words.plain(str(value).lower())
+        if isinstance(value, list):
+            return "; ".join(filter(None, (str(self._cell(one, name)) for one in value)))
+        if isinstance(value, dict):
+            return self._object(value)
+        return self._text(value, name) if isinstance(value, str) else value
+
+    def _text(self, value: str, name: str) -> str:
+        if name in KEYS:
+            return self.words.plain(value, "cited" if name == "provisions" else name)
+        if name in UNITS:
+            return self._pick(self.units.get(value, {}), "legal_name_") or value
+        if name.endswith(("_at", "since")) and "T" in value:
+            return f"{self.words.local(value):%Y-%m-%d %H:%M}"
+        return (name == "id" and reference_of(value)) or value
+
+    def _object(self, value: Json) -> str:
+        word = self.words.plain
+        if "capacity" in value:
+            who = self._pick(value, "legal_name_") or (value["subject"] or {}).get("sub", "")
+            return f"{who} ({word(value['capacity'], 'capacity')})".strip()
+        if "due_on" in value:
+            return f"{word(value['rule'])}: {value['due_on']} ({word(value['status'])})"
+        if "new" in value:
+            return f"{word(value['column'])}: {value['old']} → {value['new']}"
+        text = value.get("on") or value.get("sub") or self._pick(value)
+        return f"{word(value['column'])}: {text}" if value.get("column") else text
+
+    def _pick(self, value: Json, prefix: str = "") -> str:
+        texts = (value.get(f"{prefix}{one}") for one in (self.words.language, "zh", "en"))
+        return next(filter(None, texts), "")
