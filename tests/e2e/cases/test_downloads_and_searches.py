@@ -14,6 +14,7 @@ import pytest
 import pytest_asyncio
 
 from deploy.embedded.caller import path_of
+from deploy.portal import sheets
 from shared.kernel.actor import Role
 from tests.support.association import Story, association
 from tests.support.eventually import eventually
@@ -23,7 +24,7 @@ from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
-A, B, C = range(3)
+A, B = range(2)
 FULL_WIDTH = {point: point + 0xFEE0 for point in range(0x21, 0x7F)} | {0x20: 0x3000}
 
 
@@ -65,7 +66,7 @@ async def test_the_register_comes_back_with_a_change(
     registrar = Reader(suite, "registrar", Role.REGISTRAR)
     file = await sheet_on(registrar, "/members", language)
     assert not re.search(r"[a-z]_[a-z]+[,;]", re.sub(r"mem_\w+", "", file.decode())), "no keys"
-    assert [row["problems"] for row in await checked(registrar, file)] == [[]] * 3
+    assert [row["problems"] for row in await checked(registrar, file)] == [["already_member"]] * 3
 
     workbook = await sheet_on(registrar, "/members", language, "xlsx")
     book, changed = openpyxl.load_workbook(io.BytesIO(workbook)), io.BytesIO()
@@ -81,8 +82,11 @@ async def test_the_register_comes_back_with_a_change(
     assert heading not in rows_of(await sheet_on(Reader(suite), "/members", language))[0]
 
 
-async def test_a_spreadsheet_has_names_words_and_local_times(suite: Suite, story: Story) -> None:
+async def test_a_spreadsheet_has_names_words_and_local_times(
+    suite: Suite, story: Story, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """Titles stay as they were typed, also one that is a word of the API and one that is a formula."""
+    monkeypatch.setattr(sheets, "MOST", 1)  # so that each list has several pages
     for title in ("answered", "=1+1"):
         body = {"title": title, "text": "请反映。"}
         made = await story.unit(A).post("/v1/petitions", body, expect=201)
@@ -105,13 +109,6 @@ async def test_a_spreadsheet_has_names_words_and_local_times(suite: Suite, story
     (row,) = rows_of(await sheet_on(Reader.of_unit(suite, story.units[A]), "/disputes", "zh"))
     assert unit["legal_name_zh"] in row["当事人"]
     assert re.fullmatch(r"答复争议: [\d-]{10} \(进行中\)", row["期限"])
-
-
-async def test_a_list_that_is_longer_than_a_page_is_whole(suite: Suite, story: Story) -> None:
-    for number in range(201):
-        await story.unit(C).post("/v1/petitions", {"title": f"{number}", "text": "甲"}, expect=201)
-    rows = rows_of(await Reader.of_unit(suite, story.units[C]).file("/en/sheets/petitions.csv"))
-    assert [row["Title"] for row in rows] == [f"{n}" for n in reversed(range(201))]
 
 
 async def test_a_document_gets_its_ending(suite: Suite) -> None:
