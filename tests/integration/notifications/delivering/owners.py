@@ -165,13 +165,19 @@ async def owners_of(
     office: Office, behave: Callable[[Received], Reply] = confirming, *, with_mail: bool = False
 ) -> AsyncIterator[Owners]:
     """Run a deliverer, and receivers that answer as ``behave`` says, until the block ends."""
-    async with receiving(behave) as receiver:
-        running = asyncio.create_task(deliverer(office, with_mail=with_mail).run())
-        try:
-            yield Owners(office, receiver)
-        finally:
-            running.cancel()
-            await asyncio.gather(running, return_exceptions=True)
+    async with receiving(behave) as receiver, delivering(office, with_mail=with_mail):
+        yield Owners(office, receiver)
+
+
+@asynccontextmanager
+async def delivering(office: Office, *, with_mail: bool = False) -> AsyncIterator[None]:
+    """Run a deliverer until the block ends."""
+    running = asyncio.create_task(deliverer(office, with_mail=with_mail).run())
+    try:
+        yield
+    finally:
+        running.cancel()
+        await asyncio.gather(running, return_exceptions=True)
 
 
 def path_of(resource: dict[str, Any]) -> str:

@@ -13,6 +13,7 @@ from tests.integration.notifications.delivering.conftest import deliverer
 from tests.integration.notifications.delivering.owners import (
     VERIFICATION,
     Owners,
+    delivering,
     owners_of,
     path_of,
     said,
@@ -36,12 +37,15 @@ def slow(request: Received) -> Reply:
 @asynccontextmanager
 async def slow_run(office: Office, unit: str) -> AsyncIterator[tuple[Owners, dict[str, Any]]]:
     """Start a run of deliveries, and enter the block while the second request is open."""
-    async with owners_of(office, slow) as owners:
-        made = await owners.endpoint(unit)
-        for _ in range(CIRCULARS):
+    async with receiving(slow) as receiver:
+        owners = Owners(office, receiver)
+        async with delivering(office):
+            made = await owners.endpoint(unit)
+        for _ in range(CIRCULARS):  # all before the run, which would overtake a busy machine
             await office.issue()
-        await until_requested(owners, 2)
-        yield owners, made
+        async with delivering(office):
+            await until_requested(owners, 2)
+            yield owners, made
 
 
 async def until_requested(owners: Owners, count: int) -> None:
