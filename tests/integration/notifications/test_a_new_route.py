@@ -33,15 +33,16 @@ async def test_the_routes_of_the_guide_work(office: Office, service: Service) ->
     draft = await office.draft()
     with_example = replace(service, routers=[module["router"], *service.routers])
     async with running(with_example, MemoryBus(), parts={Part.API}) as app:
-        secretary, move = app.as_("secretary", Role.SECRETARY), {"category": "policy"}
+        secretary, path = app.as_("secretary", Role.SECRETARY), "/v1/drafts/discarding"
         assert await secretary.get("/v1/drafts") == {"count": 1}
-        await app.public.post("/v1/drafts/move", move, expect=401)
-        await app.as_("registrar", Role.REGISTRAR).post("/v1/drafts/move", move, expect=404)
-        await secretary.post("/v1/drafts/move", {**move, "typo": 1}, expect=422)
-        await secretary.ask("POST", "/v1/drafts/move", move, expect=204)
-        assert (await secretary.get(f"/v1/circulars/{draft['id']}"))["category"] == "policy"
+        old = {"before": "2199-01-01T00:00:00Z"}
+        await app.public.post(path, old, expect=401)
+        await app.as_("registrar", Role.REGISTRAR).post(path, old, expect=404)
+        await secretary.post(path, {**old, "typo": 1}, expect=422)
+        assert await secretary.post(path, old) == {"count": 0}
+        assert (await secretary.get(f"/v1/circulars/{draft['id']}"))["status"] == "discarded"
         acts = await secretary.get("/operations/notifications/acts?resource=/v1/drafts")
-        assert [act["operation"] for act in acts["items"]] == ["move_all_drafts"]
+        assert [act["operation"] for act in acts["items"]] == ["discard_old_drafts"]
 
 
 @pytest.mark.parametrize("rules", [[], [SIGNED_IN, PUBLIC_ACCESS]], ids=["none", "two"])
