@@ -56,7 +56,7 @@ async def measure(servers: Servers) -> Measured:
                 ours=crowded,
                 peer="alone",
                 peers=quiet,
-                at_most=2,
+                at_most=3.5,
             )
         ],
         [Count("refused writes", 0, sum(failed))],

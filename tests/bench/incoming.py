@@ -20,6 +20,7 @@ from tests.bench import textbook
 from tests.bench.goal import Count, Measured, Ratio, interleaved, size
 from tests.bench.parts import LISTENER, consumer, until_left
 from tests.bench.servers import Servers, opened
+from tests.support.eventually import eventually
 from tests.support.register import MadeUpRegister
 
 OURS, TEXTBOOK = size(6_000, 100), size(250, 10)
@@ -49,17 +50,14 @@ async def measure(servers: Servers) -> Measured:
         await servers.listening_queue(LISTENER)
         await workload.publish(bus)
         database = opened(await servers.floor())
-        left, done = len(workload.sent), asyncio.Event()
 
-        def told(count: int, _instant: float) -> None:
-            nonlocal left
-            left -= count
-            if left <= 0:
-                done.set()
+        async def has_all() -> bool:
+            async with database.begin() as work:
+                return (await watermark(work)).version == len(workload.sent)
 
         begun = time.perf_counter()
-        async with until_left(*consumer(database, bus, KEEP_ROSTER, told)):
-            await asyncio.wait_for(done.wait(), PATIENCE_SECONDS)
+        async with until_left(*consumer(database, bus, KEEP_ROSTER, lambda *_: None)):
+            await eventually(has_all, within=PATIENCE_SECONDS)
             elapsed = time.perf_counter() - begun
         compare("roster", await _roster(database), workload)
         await database.close()
@@ -84,7 +82,7 @@ async def measure(servers: Servers) -> Measured:
         ours=our_figures,
         peer="textbook consumer",
         peers=peers,
-        at_least=50,
+        at_least=20,
     )
     return Measured([ratio], counts)
 

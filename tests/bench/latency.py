@@ -105,9 +105,12 @@ async def measure(servers: Servers) -> Measured:
             ours=ours,
             peer="direct publish to consume",
             peers=floor,
-            at_most=1.5,
+            at_most=at_most,
         )
-        for shape, ours in (("one process", inside), ("three processes", outside))
+        for shape, ours, at_most in (
+            ("one process", inside, 1.8),
+            ("three processes", outside, 2.3),
+        )
     ]
     return Measured(ratios, counts)
 

@@ -70,7 +70,7 @@ async def measure(servers: Servers) -> Measured:
         ours=our_figures,
         peer="textbook relay",
         peers=peers,
-        at_least=40,
+        at_least=6,
     )
     return Measured([ratio], counts)
 

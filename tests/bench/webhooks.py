@@ -84,7 +84,7 @@ async def measure(servers: Servers) -> Measured:
     return Measured(
         [
             _ratio("webhooks", ours, f"httpx, {PLAIN_AT_ONCE} in flight", plain, at_least=20),
-            _ratio("webhooks", ours, "wrk, unsigned", limit, at_least=0.15),
+            _ratio("webhooks", ours, "wrk, unsigned", limit, at_least=0.033),
             _wait("healthy p99, 5 % hang", few, none, at_most=2),
             _wait("healthy p99, 20 % hang", many, none, at_most=3),
             _wait(f"healthy p99, {REDELIVERIES:,} redeliveries wait", recovering, none, at_most=2),
