@@ -18,7 +18,7 @@ Handle = Callable[[Request], Coroutine[Any, Any, Response]]
 MARK = "\ufeff"
 """Without it, a spreadsheet program reads UTF-8 as the encoding of its country."""
 
-FOR_PROGRAMS = frozenset({"object", "url", "allowed_actions", "withheld_actions"})
+FOR_PROGRAMS = frozenset({"object", "url", "allowed_actions", "next_action", "withheld_actions"})
 VERSION_MARK = "v"
 """Stands before versions, which are then text that spreadsheet programs do not change."""
 

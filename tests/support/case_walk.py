@@ -13,6 +13,7 @@ from sqlalchemy import text
 from deploy.embedded.caller import Caller
 from services.cases.domain.lifecycle import PROCEDURES, Action, Capacity
 from shared.kernel.actor import Role
+from tests.support.case_offers import ask_as_offered
 from tests.support.case_office import CaseOffice
 
 OFFICERS, MEDIATORS = 10, 3
@@ -147,7 +148,7 @@ class Walk:
     async def _try(self, matter: dict[str, Any], action: str, caller: Caller, status: str) -> None:
         path = matter["url"].removeprefix("http://suite.test")
         body = self._body(action, matter, status)
-        answer = await caller.ask("POST", f"{path}/{action}", body, headers={"If-Match": "*"})
+        answer = await ask_as_offered(caller, path, action, body)
         assert answer.status_code < 500, answer.text
         if answer.is_error:
             self.refused[answer.json()["code"]] += 1

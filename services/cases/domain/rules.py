@@ -217,16 +217,20 @@ def there_is_a_decision(matter: Matter, _act: Act[Said]) -> None:
 
 def nothing_is_unconfirmed(matter: Matter, _act: Act[Said]) -> None:
     """Officers who are not recused made, repeated or confirmed the service and the findings."""
+    if entries := unconfirmed(matter):
+        raise errors.EntriesUnconfirmed(entries=entries)
+
+
+def unconfirmed(matter: Matter) -> list[int]:
+    """The numbers of the entries of recused officers on which a decision would rest."""
     confirmation = matter.last(Confirmation)
     confirmed = confirmation.number if confirmation else 0
     relied_on: tuple[Entry[Any] | None, ...] = (matter.last(Service), matter.last(Findings))
-    open_entries = [
+    return [
         entry.number
         for entry in relied_on
         if entry and entry.subject in matter.recused and entry.number > confirmed
     ]
-    if open_entries:
-        raise errors.EntriesUnconfirmed(entries=open_entries)
 
 
 def outcome_is_not_heavier(matter: Matter, act: Act[Reconsideration]) -> None:

@@ -8,6 +8,7 @@ from services.membership.domain.application import (
     Application,
     check_is_applicant,
 )
+from services.membership.domain.ceasing import has_withdrawn
 from services.membership.domain.confirming import withheld_from_author
 from services.membership.domain.errors import NotEntitledToSign
 from services.membership.domain.lifecycle import (
@@ -67,6 +68,7 @@ def open_to(
         MemberAction.CORRECTION_CONFIRMATION: member.correction is None,
         MemberAction.CORRECTION_RETRACTION: member.correction is None,
         MemberAction.TAKEOVER: not awaits_takeover(member, subject, now),
+        MemberAction.WRITTEN_WITHDRAWAL: has_withdrawn(member),
     }
     actions = map(MemberAction, MEMBER.open_to(capacities, MembershipStatus.MEMBER))
     return [a for a in actions if RETRACTIONS.get(a) in announced and not impossible.get(a)]

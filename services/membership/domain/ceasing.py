@@ -126,7 +126,7 @@ def withdraw_in_writing(
     Raises NotMember, HasWithdrawn, ParticularsNotValid or EndingDayTooEarly.
     """
     unit.running(at.now)
-    if any(not ending.is_by_registrar for ending in unit.waiting(Ending.WITHDRAWN)):
+    if has_withdrawn(unit):
         raise HasWithdrawn
     earliest = notice.day_of_effect(at.today)
     if act.effective_on is None or at.today <= act.effective_on < earliest:
@@ -134,6 +134,11 @@ def withdraw_in_writing(
     ending = _ending(ending_id, Ending.WITHDRAWN, act, at)
     check_not_back_dated(Ceasing(ending, at.today, ()))
     return _enter(unit, ending, at)
+
+
+def has_withdrawn(unit: Member) -> bool:
+    """True if a withdrawal that the unit has declared itself is pending."""
+    return any(not ending.is_by_registrar for ending in unit.waiting(Ending.WITHDRAWN))
 
 
 def retract(unit: Member, kind: Ending, now: datetime, *, by_registrar: bool) -> tuple[Fact, ...]:

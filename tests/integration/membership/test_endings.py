@@ -198,7 +198,7 @@ async def test_registrars_cannot_touch_a_withdrawal_that_the_unit_declared(offic
     unit = await office.member()
     await office.withdraw(unit, await office.today() + 5 * DAY)
     path, shown = f"{unit.path}/written-withdrawal", await office.read(unit)
-    assert "written-withdrawal-retraction" not in shown["allowed_actions"]
+    assert not [action for action in shown["allowed_actions"] if "withdrawal" in action]
     answer = await office.registrar.post(
         path, {"evidence": "来函"}, headers=if_match(shown), expect=409
     )
