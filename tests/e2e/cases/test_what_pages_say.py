@@ -93,6 +93,16 @@ async def test_a_registrar_reads_why_an_application_cannot_be_approved(suite: Su
     assert withheld(own)["refusal"] == "handler_is_party"
 
 
+async def test_a_returned_application_begins_with_what_is_missing(suite: Suite) -> None:
+    applicant, registrar = Reader(suite, "returned"), Reader(suite, "first", Role.REGISTRAR)
+    application = await apply(applicant, 21)
+    await registrar.api.act(application, "returning", {"missing": ["营业执照"]})
+    page = await applicant.html(page_of(application))
+    asked = ["营业执照", 'main" href="?do=resubmission', 'class="more"', application["identifier"]]
+    assert sorted(asked, key=page.index) == asked
+    assert f'{application["id"]}">Newcomer 21 Ltd.</a>' in await registrar.html("/applications")
+
+
 async def test_a_registrar_reads_that_her_own_entries_wait_for_another_one(suite: Suite) -> None:
     async with association(suite, 1) as story:
         she, other = (Reader(suite, name, Role.REGISTRAR) for name in ("first", "second"))

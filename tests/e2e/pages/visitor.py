@@ -109,7 +109,9 @@ class Visitor:
         name, main = re.compile(f"^{re.escape(action)}"), self.page.locator("main")
         closed = main.locator(
             "details:not([open])",
-            has=self.page.get_by_role("button", name=name, include_hidden=True),
+            has=self.page.get_by_role("button", name=name, include_hidden=True).or_(
+                self.page.get_by_role("link", name=name, include_hidden=True)
+            ),
         )
         if await closed.count():
             await closed.first.locator("summary").first.click()

@@ -1,0 +1,116 @@
+"""What stands first on the page of an object: what is asked, by when, and the one act that comes next."""
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from deploy.portal.choices import cases_to_join
+
+FORWARD = {
+    "applications": "approval resubmission instrument",
+    "circulars": "issue",
+    "claim-codes": "release",
+    "endings": "confirmation",
+    "founding": "signature publication",
+    "inspections": "assessments",
+    "members": "takeover correction-confirmation",
+    "petitions": "answer",
+    "proposals": "support promulgation",
+    "receivers": "enabling",
+    "webhook-endpoints": "confirmation enabling",
+}
+"""The acts for which an object waits whenever they are possible. A matter names its own, in ``next_action``."""
+
+RARE = {
+    "applications": "succession mandate retraction closing",
+    "circulars": "discarding",
+    "disputes": "challenge extension withdrawal ending",
+    "endings": "reversal",
+    "members": "claim-code merger dissolution written-withdrawal withdrawal representatives correction",
+    "reports": "withdrawal",
+    "violation-cases": "assignment service returning discontinuance joining challenge extension",
+    "webhook-endpoints": "secret-rotation recovery DELETE",
+}
+"""The acts that are folded away, unless they are the next step."""
+
+ASKED = ("ground", "reasons", "words_wait", "must_answer", "waiting_for", "text")
+IN_STATUS = {
+    "returned": ("missing",),
+    "submitted": ("review_due_on", "review_overdue"),
+    "approved": ("signature_due_on",),
+    "issued": ("acknowledge_by",),
+    "scheduled": ("issue_at",),
+    "awaits_confirmation": ("effective_on",),
+    "announced": ("effective_on",),
+}
+"""The fields that say what is asked or by when, in the status in which they count."""
+
+STILL_OWED = {
+    "violation.screening_term": ("received", "contested"),
+    "violation.investigation_term": ("investigation", "hearing", "reconsideration"),
+    "violation.publication_term": ("decided",),
+    "inspection.answer_term": ("returned",),
+}
+"""The statuses in which a matter waits for what was due by a missed deadline."""
+
+ASIDES = ("note", "session", "response", "extension", "confirmation")
+"""Entries of a docket that ask nothing of anybody."""
+
+
+@dataclass(frozen=True, slots=True)
+class Steps:
+    """The acts of a visitor by their weight. Each is the ``do`` of a link: an action, or a method and a path."""
+
+    next: str | None
+    usual: Sequence[str]
+    rare: Sequence[str]
+
+
+def steps_of(item: Mapping[str, Any], path: str, acts: Iterable[str]) -> Steps:
+    """Sort the ``acts`` that the visitor can take with ``item``, whose page is at ``path``."""
+    kind = path.partition("/")[0]
+    names = {do: "DELETE" if do.startswith("DELETE ") else do.rpartition("/")[2] for do in acts}
+    forward = [item.get("next_action"), *FORWARD.get(kind, "").split()]
+    if item.get("status") == "scheduled":
+        forward = []  # it goes on by itself
+    main = next((do for do, name in names.items() if name in forward), None)
+    rare = [do for do, name in names.items() if do != main and name in RARE.get(kind, "").split()]
+    return Steps(main, [do for do in names if do != main and do not in rare], rare)
+
+
+def without_object(found: Mapping[str, Any]) -> list[str]:
+    """The actions for which the page knows no object. ``found``: what it shows.
+
+    The API offers to join a case in any event: it would otherwise tell a recused officer that a hidden one exists.
+    """
+    return [] if cases_to_join(found) else ["joining"]
+
+
+def first_facts(item: Mapping[str, Any]) -> dict[str, Any]:
+    """The fields that say what is asked and by when. The others stand below the acts."""
+    names = (*ASKED, *IN_STATUS.get(item.get("status", ""), ()))
+    return {name: item[name] for name in names if item.get(name)}
+
+
+def open_terms(item: Mapping[str, Any]) -> list[Any]:
+    """The deadlines of a matter that run, and the missed ones for which it still waits."""
+    return [
+        term
+        for term in item.get("deadlines") or ()
+        if term["status"] == "running"
+        or (term["status"] == "missed" and item["status"] in STILL_OWED.get(term["rule"], ()))
+    ]
+
+
+def latest_word(docket: Mapping[str, Any] | None) -> Mapping[str, Any] | None:
+    """The latest entry that asks or rules something. None if the page does not have the end of the docket."""
+    if not docket or docket.get("next_cursor"):
+        return None
+    said = (e for e in reversed(docket["items"]) if isinstance(e["text"], str))
+    return next((entry for entry in said if entry["action"] not in ASIDES), None)
+
+
+FOR_TEMPLATES = {
+    function.__name__: function
+    for function in (steps_of, without_object, first_facts, open_terms, latest_word)
+}
