@@ -74,7 +74,7 @@ async def test_the_register_comes_back_with_a_change(
     sheet.cell(2, [cell.value for cell in sheet[1]].index(heading) + 1, "+86 10 1234 5678")
     book.save(changed)
     rows = await checked(registrar, changed.getvalue(), "&has_changes=true")
-    assert [row["problems"] for row in rows] == [[]] * 3
+    assert [row["problems"] for row in rows] == [[]], "the others are unchanged"
     changes = [(one["column"], one["new"]) for row in rows for one in row["changes"]]
     assert changes == [("contact_phone", "+86 10 1234 5678")]
     (job, *_) = (await registrar.api.get("/v1/imports"))["items"]
