@@ -27,6 +27,7 @@ TECHNICAL = {
     "latest_first",
     "by_day",
     "from",
+    "about",
     "about_id",
 }
 """Parameters of lists that the pages do not offer."""
