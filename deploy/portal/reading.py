@@ -24,7 +24,10 @@ class _Skip(Exception):
 
 
 class _Path(string.Formatter):
-    """Puts values into a call. ``{x:-1}`` is the number before ``x``. It and ``{x:+0}`` must be positive numbers."""
+    """Puts values into a call. ``{x:-1}`` is the number before ``x``. It and ``{x:+0}`` must be positive numbers.
+
+    The call is left out if ``{x:needed}`` is empty.
+    """
 
     def get_field(self, field_name: str, args: Any, kwargs: Any) -> Any:
         try:
@@ -33,6 +36,8 @@ class _Path(string.Formatter):
             raise _Skip from None
 
     def format_field(self, value: Any, format_spec: str) -> str:
+        if format_spec == "needed":
+            value, format_spec = value or None, ""
         if format_spec:
             value = int(value or 0) + int(format_spec) if str(value).isdecimal() else 0
         if value is None or (format_spec and value < 1):

@@ -14,8 +14,8 @@ from tests.support.browser import chromium
 
 FOLDER = Path("docs/pictures")
 FILES = {"en": "ballot.png", "zh": "ballot.zh-CN.png"}
-WIDTH, MARGIN = 1200, 24
-LEFT_OUT = ".people, .try, .own { display: none !important }"
+WIDTH, MARGIN = 1280, 24
+LEFT_OUT = ".people, .try { display: none !important }"
 
 
 async def take_pictures(suite: EmbeddedSuite, keys: Path) -> None:

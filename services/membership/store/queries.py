@@ -371,6 +371,10 @@ GAUGES: Gauges = {
             )
         ),
     ),
+    "backups_made": (
+        "How often `gongyue backup` has run",
+        select(func.count()).select_from(acts).where(acts.c.resource == BACKUPS),
+    ),
     "deadlines_missed": (
         DEADLINES_MISSED,
         select(func.count())

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 import pytest_asyncio
 from axe_playwright_python.async_playwright import Axe
-from playwright.async_api import Browser, Page
+from playwright.async_api import Browser, Page, Response
 
 from deploy.embedded.caller import Caller
 from deploy.embedded.member_list import invented_member_list
@@ -176,9 +176,9 @@ WIDTHS = (390, 1440)
 VISITORS = ("member-a", "registrar", "secretary", "case_officer", "operator")
 
 
-async def faults_of(page: Page, url: str) -> list[str]:
-    """What is wrong with the page at ``url``: its status, its width, and what axe finds."""
-    answer = await page.goto(url)
+async def faults_of(page: Page, answer: Response | None) -> list[str]:
+    """What is wrong with the page that ``answer`` has brought: its status, its width, and what axe finds."""
+    url = page.url
     faults = [] if answer and answer.ok else [f"{url}: {answer and answer.status}"]
     for width in WIDTHS:
         await page.set_viewport_size({"width": width, "height": 900})
@@ -189,9 +189,9 @@ async def faults_of(page: Page, url: str) -> list[str]:
 
 
 async def test_every_page_is_accessible_and_fits(browser: Browser, suite: Suite) -> None:
-    """Each page and the first item of each list, in both languages, as the first visitor who may see it.
+    """Each page and the first item of each list, as the first visitor who may see it.
 
-    axe needs scripts, which the pages' policy forbids.
+    English pages are light, Chinese ones dark. axe needs scripts, which the pages' policy forbids.
     """
     url = str(suite.http.base_url).rstrip("/")
     context = await browser.new_context(bypass_csp=True)
@@ -201,10 +201,11 @@ async def test_every_page_is_accessible_and_fits(browser: Browser, suite: Suite)
     seen, faults = set[str](), list[str]()
     for hint in VISITORS:
         await page.goto(f"{url}/sign-in?login_hint={hint}&to=/en/")
-        links = page.get_by_role("navigation").last.get_by_role("link")
+        links = page.locator(".own a, footer nav a")
         listed = [await link.get_attribute("href") or "" for link in await links.all()]
         paths = own + [path.removeprefix("/en") for path in listed if path != "/docs"]
         for path in paths:
+            await page.emulate_media(color_scheme="light")
             answer = None if path in seen else await page.goto(f"{url}/en{path}")
             if answer is None or (path in own and not answer.ok):  # not for this visitor
                 continue
@@ -212,9 +213,9 @@ async def test_every_page_is_accessible_and_fits(browser: Browser, suite: Suite)
             first = page.locator("main tbody a, main h2 a, main .lines a").first
             if path.count("/") == 1 and await first.count():
                 paths.append((await first.get_attribute("href") or "").removeprefix("/en"))
-            faults += await faults_of(page, f"{url}/en{path}") + await faults_of(
-                page, f"{url}/zh{path}"
-            )
+            faults += await faults_of(page, answer)
+            await page.emulate_media(color_scheme="dark")
+            faults += await faults_of(page, await page.goto(f"{url}/zh{path}"))
     await context.close()
     assert faults == [], "\n".join(faults)
     assert seen.issuperset(own)
