@@ -174,7 +174,7 @@ async def test_the_last_day_to_sign_stands_with_those_who_can_sign(suite: Suite)
     await Reader(suite, "first", Role.REGISTRAR).api.act(application, "approval")
     term, waits = (
         "Signature to join: Newcomer 3 Ltd. by ",
-        "Not for you: Sign the instrument",
+        "Not for you: Sign and join",
     )
     assert term in await boss.text("/")
     assert waits not in await boss.text("/")

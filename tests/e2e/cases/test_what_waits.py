@@ -119,13 +119,13 @@ async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> No
 
         *late, running = await lines(unit)
         assert sorted(line.partition(":")[0] for line in late) == ["Acknowledgement", "Response"]
-        assert all("Overdue was due on" in line for line in late)
+        assert all("Overdue · was due on" in line for line in late)
         assert running.startswith("Answer to the dispute")
         assert "Overdue" not in running
         assert "Read me" not in " ".join(await lines(unit, "Unread news"))
         for reader in (officer, authority):
             (line,) = await about(reader, decided)
-            assert re.match("Publication: .* Overdue was due on", line)
+            assert re.match("Publication: .* Overdue · was due on", line)
         assert re.match("Publish the amendment: 修改 Overdue", (await lines(secretary))[0])
 
         await story.do(story.unit(B), unanswered, "response", text=TEXT)
@@ -142,12 +142,12 @@ async def test_a_party_reads_whose_turn_it_is_and_has_a_duty_only_in_its_own(sui
     await with_convention(suite)
     async with association(suite, 3) as story:
         first, second = (Reader.of_unit(suite, story.units[place]) for place in (A, B))
-        dispute, other = await story.dispute(A, B), await story.dispute(C, B)
+        dispute, _ = await story.dispute(A, B), await story.dispute(C, B)
         page = page_of(dispute)
         assert [len(await about(party, dispute)) for party in (first, second)] == [0, 1]
 
         said = await second.done(page, f"POST {page[1:]}/response", text=TEXT)
-        assert said.count("Answer to the dispute") == 1, other
+        assert said.count("Answer to the dispute") == 1  # and not that of the other dispute
         assert re.search(r"Who: the other side · by \d+ \w+ \d+ · then the dispute ends", said)
         assert "You can do so several times" not in said
         assert [len(await about(party, dispute)) for party in (first, second)] == [1, 0]
