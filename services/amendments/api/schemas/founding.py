@@ -20,7 +20,7 @@ class InitiatingUnitIn(Body):
     """A unit that founds the convention: its data for the register of members, and the people who may sign for it."""
 
     legal_name_zh: Line
-    legal_name_en: Line
+    legal_name_en: Annotated[Line | None, Field(description="By default, the Chinese name.")] = None
     identifier: Annotated[Line, Field(description="The unified social credit code.")]
     sectors: Annotated[list[SectorKey], Field(min_length=1, max_length=50)]
     legal_representative: Annotated[Line, Field(description="The person's name.")]
@@ -35,7 +35,7 @@ class InitiatingUnitIn(Body):
             normalised(self.identifier),
             {
                 "legal_name_zh": self.legal_name_zh,
-                "legal_name_en": self.legal_name_en,
+                "legal_name_en": self.legal_name_en or self.legal_name_zh,
                 "sectors": sorted(set(self.sectors)),
                 "legal_representative": self.legal_representative,
                 "contact_email": self.contact_email,
