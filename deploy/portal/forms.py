@@ -1,4 +1,4 @@
-"""Turns a submitted form into a call of the API. No action has code of its own.
+"""Turns a submitted form into a call of the API.
 
 The hidden field ``act`` has the method and the path, for example ``PUT proposals/prp_1/vote``. The operation's schema says how
 the other fields become its JSON body. A unit is typed by its name. If that leaves a doubt, the visitor chooses among the units
@@ -17,7 +17,9 @@ from zoneinfo import ZoneInfo
 from starlette.datastructures import FormData, UploadFile
 
 from deploy.portal.api import Answer, Api, Refused
+from deploy.portal.by_hand import completed, unanswered
 from deploy.portal.schema import YES_OR_NO, Calls, Field
+from deploy.portal.words import Words
 from shared.kernel.names import comparable, without_unseen
 
 MISSING = object()
@@ -67,6 +69,7 @@ class Forms:
         if operation is None:
             raise Refused(404, {"title": "没有此操作。There is no such action."})
         self.call = operation.call
+        form = completed(self.call, form)
         query = {field.name: await self._value(field, form) for field in operation.query}
         headers = {"Idempotency-Key": str(form["key"])} if form.get("key") else {}
         if form.get("etag"):
@@ -88,6 +91,10 @@ class Forms:
     async def send(self, form: FormData) -> Answer:
         """Send the call that a form describes. Raises Refused."""
         request = await self.prepare(form)
+        words = Words(self.api.language, self._zone)
+        if wrong := dict(unanswered(self.call, form)):
+            errors = [{"pointer": at, "message": words.plain(key)} for at, key in wrong.items()]
+            raise Refused(422, {"errors": errors})
         if self._is_in_doubt:
             which = {"zh": "请选择所指的单位。", "en": "Choose the unit that you mean."}
             raise Refused(422, {"title": which[self.api.language]})

@@ -103,6 +103,8 @@ async def _ask(api: Api, call: str, values: Mapping[str, Any]) -> Any:
         texts = [(name, _Path().vformat(value, (), values)) for name, value in pairs]
     except _Skip:
         return None
+    if filled.endswith("/"):  # an id that the link to the page leaves out
+        return None
     asked = {name: value for name, value in texts if value}
     is_whole = asked.get("cursor") == WHOLE_LIST
     if is_whole:

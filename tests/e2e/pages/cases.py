@@ -83,7 +83,7 @@ async def what_to_report(they: Visitor) -> dict[str, str]:
     day = str(await they.today())
     return {
         "text": "违反第十三条。",
-        "allegations.0.citation": "第十三条",
+        "allegations.0.provision": "Article 13",
         "allegations.0.facts": "未经许可使用数据。",
         "allegations.0.from_on": day,
         "allegations.0.to_on": day,

@@ -13,6 +13,7 @@ AN_APPLICATION: Mapping[str, str | bool] = {
     "particulars.legal_name_en": "Newcomer Ltd.",
     "particulars.sectors": "Applications",
     "particulars.legal_representative": "张磊",
+    "is_legal_representative": "Yes",
     "particulars.contact_email": "a@unit.example",
     "accepts_rules": True,
 }

@@ -62,6 +62,7 @@ class Guest(Visitor):
         await self.page.context.clear_cookies(name=TOKEN)
         await button.click()
         await expect(self.page.get_by_role("heading", name="Not sent yet")).to_be_visible()
+        await self.page.wait_for_load_state()  # the page renews the token by itself
         async with self.page.context.expect_page() as window:
             await self.page.get_by_role("link", name="Sign in in a new window").click()
         signed_in = await window.value

@@ -145,7 +145,7 @@ class Visitor:
             await closed.first.locator("summary").first.click()
         if isinstance(value, bool):
             await fields.first.set_checked(value)
-        elif await fields.first.get_attribute("type") == "checkbox":
+        elif await fields.first.get_attribute("type") in ("checkbox", "radio"):
             group = fields.first.locator("xpath=ancestor::fieldset[1]")
             await group.get_by_label(re.compile(f"^{re.escape(value)}", re.I)).first.check()
         elif await fields.first.evaluate("node => node.tagName") == "SELECT":

@@ -53,3 +53,4 @@ async def test_what_a_notice_is_about_has_a_page(type_: type[Event]) -> None:
     if "location" in answer.headers:
         answer = await ask(answer.headers["location"])
     assert "<h1>" in answer.text, link.path
+    assert "There is no such page" not in answer.text, link.path
