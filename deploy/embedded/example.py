@@ -17,6 +17,14 @@ MEMBERS = 60
 A, B, WITH_SYSTEM = 0, 1, 2
 """Places in the register."""
 
+ASSOCIATION = {
+    "name_zh": "云川市互联网行业协会",
+    "name_en": "Yunchuan Internet Association",
+    "office_address": "云川市示例路1号",
+    "telephone": "0000-1234567",
+}
+"""There is no such city."""
+
 NAMED = (
     ("北京成员甲网络科技有限公司", "Member A Network Technology Co., Ltd."),
     ("上海成员乙数据服务有限公司", "Member B Data Services Co., Ltd."),
@@ -57,6 +65,7 @@ class Example(Demo):
     async def begin(self) -> None:
         """The past: members, one of them with its own system, an amendment, a settled dispute and a published case."""
         with self._progress:
+            await self._secretary.put("/v1/association", ASSOCIATION)
             await self.import_members()
             self._units = list(self._representatives)
             self._people = _PeopleOfTheBar(self._http, self._issuer, self._units, self._advance)

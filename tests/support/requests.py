@@ -6,6 +6,7 @@ from deploy.embedded.caller import if_match, path_of
 from services.notifications.domain.notice import NoticeCategory
 from services.notifications.usecases.unsubscription import unsubscribe_token
 from tests.support.agenda_requests import agenda_requests
+from tests.support.association_requests import ASSOCIATION_REQUESTS
 from tests.support.case_requests import CASE_REQUESTS
 from tests.support.events import put_aside
 from tests.support.log_requests import LOG_REQUESTS
@@ -299,7 +300,7 @@ REQUESTS.update(LOG_REQUESTS)
 for _service, _factories in (
     ("membership", MEMBER_REQUESTS),
     ("membership", REGISTER_REQUESTS),
-    ("notifications", WEBHOOK_REQUESTS),
+    ("notifications", (*WEBHOOK_REQUESTS, *ASSOCIATION_REQUESTS)),
     ("cases", (*CASE_REQUESTS, *OVERSIGHT_REQUESTS)),
     ("amendments", (*TEXT_REQUESTS, *PROPOSAL_REQUESTS)),
 ):

@@ -9,10 +9,11 @@ from urllib.parse import urlsplit
 
 from services.notifications.domain.attempt import Answer, AttemptOutcome, pause_after
 from services.notifications.domain.coverage import AFTER_EXIT, scope_for
-from services.notifications.domain.letter import MailingList, addressed, email_about, letter
+from services.notifications.domain.letter import MailingList, Sender, addressed, email_about, letter
 from services.notifications.outbound.mail import Mailer
 from services.notifications.sealing import Keyring
 from services.notifications.store import letters, officer_emails
+from services.notifications.store.association import association_at
 from services.notifications.store.mandates import find_mandate
 from services.notifications.store.notice_letters import gets_it_as_contact
 from services.notifications.store.notices import read_notice
@@ -75,7 +76,8 @@ class LetterBox:
             if mandate is None or mandate.is_over:
                 return None
         texts = [(title, body) for title, body in taken.texts]
-        return self._addressed(letter(texts, self._page(taken), self._sender), taken, part_of)
+        sender = Sender(self._sender, await association_at(work), self._url)
+        return self._addressed(letter(texts, self._page(taken), sender), taken, part_of)
 
     async def _notice_in(self, work: Work, taken: Any) -> bytes | None:
         """The e-mail about a notice, if the person can still read it, and does not get it as the contact address.
@@ -92,7 +94,8 @@ class LetterBox:
         if not await represented(work, mandate.subject, scope, member_id, AFTER_EXIT):
             return None
         unit, signed = mandate.legal_name_zh, await newest_checkpoint(work)
-        email = email_about(notice, self._page(taken), self._sender, work.zone, unit, signed)
+        sender = Sender(self._sender, await association_at(work, notice.issued_at), self._url)
+        email = email_about(notice, self._page(taken), sender, work.zone, unit, signed)
         part_of = None
         if not notice.category.is_mandatory:
             token = unsubscribe_token(self._keyring, id, notice.category)

@@ -64,6 +64,17 @@ async def test_an_applicant_gets_one_email_with_a_link_to_the_application(
     assert f"{SUITE.public_url}/zh/applications/{event.data['application_id']}" in text
 
 
+async def test_a_letter_has_the_name_and_the_signature_of_the_association(
+    office: Office, box: Mailbox
+) -> None:
+    await office.secretary.put("/v1/association", {"name_zh": "云川协会", "telephone": "123"})
+    await news(office, stage="approved")
+    await office.run_timer("send_letters")
+    (email,) = box.to(ADDRESS)
+    assert email["From"] == "云川协会 <office@association.example>"
+    assert all("Telephone: 123" in part.get_content() for part in email.iter_parts())
+
+
 async def test_a_refused_letter_is_sent_again(office: Office, box: Mailbox) -> None:
     box.refusals[ADDRESS] = "452 4.2.2 Mailbox full"
     await news(office, stage="approved")

@@ -95,6 +95,21 @@ async def test_a_notice_arrives_once_as_text_and_html(office: Office) -> None:
             assert wording in html
 
 
+async def test_email_has_the_name_that_the_association_had_when_it_issued_the_notice(
+    office: Office,
+) -> None:
+    async with mailing(office) as (owners, box):
+        await at(owners, "a@unit.example")
+        for name in ("旧协会", "新协会"):
+            await office.secretary.put("/v1/association", {"name_zh": name})
+            await office.issue()
+        await office.secretary.put("/v1/association", {"name_zh": "以后的协会"})
+        await owners.idle()
+        assert {str(email["From"]) for email in box.received} == {
+            f"{name} <notices@gongyue.example>" for name in ("旧协会", "新协会")
+        }
+
+
 async def test_email_to_an_address_of_two_units_says_for_which_it_is(office: Office) -> None:
     async with mailing(office) as (owners, box):
         units = [await at(owners, "group@unit.example") for _ in range(2)]

@@ -9,7 +9,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from services.notifications.domain.letter import MailingList, addressed, email_about
+from services.notifications.domain.letter import MailingList, Sender, addressed, email_about
 from services.notifications.domain.notice import Notice, NoticeCategory, Wording
 from tests.unit.notifications.domain.examples import draft, issue
 
@@ -18,7 +18,7 @@ ENCODED_WORD = re.compile(rb"=\?utf-8\?[bq]\?[^?\s]*\?=")
 
 
 def content_of(notice: Notice) -> bytes:
-    return email_about(notice, "https://x.example/n", "x@x.example", ZONE)
+    return email_about(notice, "https://x.example/n", Sender("x@x.example"), ZONE)
 
 
 def email_of(notice: Notice, part_of: MailingList | None = None) -> EmailMessage:

@@ -1,0 +1,40 @@
+"""A successful request for each operation on the association's name and seal."""
+
+import io
+
+import segno
+
+from deploy.embedded.example import ASSOCIATION
+from tests.support.world import Request, Who, World
+
+
+def picture(shade: int = 155) -> bytes:
+    """A real PNG file. Each ``shade`` of red gives another one."""
+    file = io.BytesIO()
+    segno.make_qr("seal").save(file, kind="png", scale=4, dark=(shade, 0, 0))
+    return file.getvalue()
+
+
+async def read_association(_: World) -> Request:
+    return Request("GET", "/v1/association", Who.PUBLIC)
+
+
+async def name_association(_: World) -> Request:
+    return Request("PUT", "/v1/association", Who.SECRETARY, ASSOCIATION)
+
+
+async def set_seal(_: World) -> Request:
+    file = {"Content-Type": "application/octet-stream"}
+    return Request("PUT", "/v1/association/seal", Who.SECRETARY, content=picture(), headers=file)
+
+
+async def remove_seal(_: World) -> Request:
+    return Request("DELETE", "/v1/association/seal", Who.SECRETARY)
+
+
+async def read_seal(world: World) -> Request:
+    url = (await world.send(await set_seal(world))).json()["seal_url"]
+    return Request("GET", url[url.index("/v1/") :], Who.PUBLIC)
+
+
+ASSOCIATION_REQUESTS = (read_association, name_association, set_seal, remove_seal, read_seal)
