@@ -1,10 +1,14 @@
 """The e-mail with a code to sign in."""
 
 import asyncio
+from collections.abc import Mapping
 from email.message import EmailMessage
-from email.utils import formatdate, make_msgid
+from email.utils import formatdate, make_msgid, parseaddr
+from typing import Any
 from urllib.parse import urlsplit
 
+from services.notifications.domain.association import Association
+from services.notifications.domain.letter import ANY_SERVER, Sender, from_header, signed
 from services.notifications.settings import NotificationsSettings
 from shared.kernel.codes import in_groups
 from shared.mail import MailConnection
@@ -14,6 +18,7 @@ SEND_SECONDS = 20
 PLACES = 20
 """Connections to the mail server at the same time. Notices need as many, and servers often accept 50 from one address."""
 
+SIGNATURE = ("name_zh", "name_en", "office_address", "telephone")
 LETTER = """\
 登录验证码：{code}
 
@@ -37,17 +42,19 @@ class Letters:
         self._sender = mail.mail_from
         self._places = asyncio.Semaphore(PLACES)
 
-    async def send(self, address: str, code: str) -> None:
-        """Send ``code`` to ``address``. Raises SMTPException and OSError."""
+    async def send(self, address: str, code: str, association: Mapping[str, Any]) -> None:
+        """Send ``code`` to ``address``. ``association``: as the API shows it. Raises SMTPException and OSError."""
+        known = Association(**{name: association.get(name) for name in SIGNATURE})
+        email = self._written(address, code, Sender(self._sender, known))
         async with self._places, MailConnection(timeout=SEND_SECONDS, **self._server) as server:
-            await server.send_message(self._written(address, code))
+            await server.sendmail(parseaddr(self._sender)[1], [address], email)
 
-    def _written(self, address: str, code: str) -> EmailMessage:
+    def _written(self, address: str, code: str, sender: Sender) -> bytes:
         shown = in_groups(code)
-        letter = EmailMessage()
-        letter["From"], letter["To"] = self._sender, address
+        letter = EmailMessage(policy=ANY_SERVER)
+        letter["To"] = address
         letter["Subject"] = f"{shown} 登录验证码 · Your code to sign in"
         letter["Date"], letter["Auto-Submitted"] = formatdate(), "auto-generated"
         letter["Message-ID"] = make_msgid(domain=urlsplit(self._url).hostname)
-        letter.set_content(LETTER.format(code=shown, url=self._url))
-        return letter
+        letter.set_content(signed(LETTER.format(code=shown, url=self._url), sender))
+        return from_header(sender) + letter.as_bytes()

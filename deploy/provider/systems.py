@@ -27,6 +27,7 @@ from starlette.routing import Route
 from deploy.issuer import Signer
 from deploy.portal import app as portal
 from deploy.portal.api import Api, Refused, Visitor
+from deploy.portal.association import KnownAssociation
 from deploy.portal.pages import GROUPS, SECTIONS
 from deploy.portal.words import LANGUAGES, Words
 from deploy.provider.protocol import PREFIX, SYSTEM, Provider
@@ -74,6 +75,7 @@ class Systems:
         self._http = http
         self._url = url
         self._zone = zone
+        self._association = KnownAssociation(http)
         self._uses = Uses(signer.folder and signer.folder / "systems")
         folders = [Path(__file__).parent, portal.HERE / "pages"]
         self._templates = Environment(
@@ -106,6 +108,7 @@ class Systems:
         person, here = self._provider.signed_in(request), request.url.path
         if not person:
             return RedirectResponse(f"/sign-in?{urlencode({'to': here})}", 303)
+        await self._association.refresh()
         member = quote(request.path_params["member"], safe="")
         api = Api(self._http, Visitor(await self._provider.token_of(person), member), language)
         draw = partial(self._draw, language, api.visitor)
@@ -170,6 +173,7 @@ class Systems:
             w=words,
             t=words.text,
             me=visitor,
+            association=self._association.shown,
             site=PREFIX,
             path=f"/systems/{visitor.member}",
             sections=SECTIONS,

@@ -6,6 +6,7 @@ from collections.abc import Awaitable, Callable, Mapping
 from urllib.parse import urljoin
 
 from tests.e2e.pages.visitor import Visitor
+from tests.support.association_requests import picture
 from tests.support.ports import free_port
 from tests.support.receiving import confirming, receiving
 
@@ -16,6 +17,18 @@ A_CIRCULAR: Mapping[str, str | bool] = {
     "audience.kind": "All members",
     "acknowledgement_required": True,
 }
+
+
+async def name_the_association(they: Visitor) -> None:
+    """The secretary sets names and a seal, and takes the first picture back."""
+    await they.become("secretary")
+    await they.open("/association")
+    names = {"name_zh": "云川市互联网行业协会", "name_en": "Yunchuan Internet Association"}
+    await they.do("Save the name", {**names, "icp_number": "京ICP备00000000号"})
+    assert names["name_en"] in await they.page.title()
+    await they.attach("Use this picture", "seal.png", "image/png", picture())
+    await they.do("Remove the seal")
+    await they.attach("Use this picture", "seal.png", "image/png", picture(120))
 
 
 async def send_a_circular(they: Visitor) -> None:

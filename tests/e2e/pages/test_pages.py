@@ -58,6 +58,7 @@ async def suite(postgres: TestPostgres, browser: Browser) -> AsyncIterator[Suite
 
 async def main_job(they: Visitor) -> None:
     """Accession, circular, ballot, promulgation, dispute and case."""
+    await notices.name_the_association(they)
     await convention.found_the_convention(they)
     await members.import_a_member(they, MEMBERS)
     await members.accede(they)

@@ -19,7 +19,7 @@ from deploy.cli import app
 from deploy.issuer import Signer
 from deploy.provider.by_mail import create_provider
 from deploy.provider.codes import TRIES
-from tests.integration.deploy.test_sign_in_by_mail import LI, SUITE, URL, mail
+from tests.integration.deploy.test_sign_in_by_mail import LI, NO_API, SUITE, URL, mail
 from tests.support.mailbox import Mailbox, mailbox
 
 VERIFIER = "a" * 43
@@ -39,7 +39,7 @@ class Installation:
 
     def start(self, **changes: object) -> None:
         suite = WITH_NUMBERS.model_copy(update=changes)
-        self.app = create_provider(self.key_file, suite, mail(self.mails.url))
+        self.app = create_provider(self.key_file, suite, mail(self.mails.url), NO_API)
 
     def browser(self) -> "Browser":
         return Browser(self)

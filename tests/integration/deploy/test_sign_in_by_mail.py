@@ -30,6 +30,8 @@ SUITE = SuiteSettings(
     officers=f"{LI} secretary",
     jwks_url="http://issuer/keys",
 )
+NO_API = httpx.MockTransport(lambda _: httpx.Response(503))
+"""Codes also arrive while the API is away."""
 
 
 def mail(url: str) -> NotificationsSettings:
@@ -50,7 +52,7 @@ def seen_from_outside(provider: Starlette) -> httpx.ASGITransport:
 
 async def test_an_officer_signs_in_behind_the_gateway(tmp_path: Path) -> None:
     async with mailbox() as mails:
-        provider = create_provider(tmp_path / "key.json", SUITE, mail(mails.url))
+        provider = create_provider(tmp_path / "key.json", SUITE, mail(mails.url), NO_API)
         gateway = seen_from_outside(provider)
         async with httpx.AsyncClient(
             transport=gateway, base_url=URL, follow_redirects=True
@@ -87,7 +89,9 @@ async def test_an_officer_who_is_named_twice_has_the_roles_of_both_entries(tmp_p
     officers = f"{LI} secretary, wang@association.cn registrar, {LI.upper()} registrar"
     suite = SUITE.model_copy(update={"officers": officers})
     async with mailbox() as mails:
-        gateway = seen_from_outside(create_provider(tmp_path / "key.json", suite, mail(mails.url)))
+        gateway = seen_from_outside(
+            create_provider(tmp_path / "key.json", suite, mail(mails.url), NO_API)
+        )
         async with httpx.AsyncClient(transport=gateway, base_url=URL, follow_redirects=True) as li:
             form = (await li.get("/sign-in?to=/livez")).url
             await li.post(form, data={"address": LI})
@@ -102,7 +106,7 @@ async def test_it_does_not_start_without_a_mail_server(tmp_path: Path) -> None:
 
 
 async def test_a_mail_server_that_is_down_is_said(tmp_path: Path) -> None:
-    provider = create_provider(tmp_path / "key.json", SUITE, mail("smtp://127.0.0.1:1"))
+    provider = create_provider(tmp_path / "key.json", SUITE, mail("smtp://127.0.0.1:1"), NO_API)
     query = f"redirect_uri={URL}/signed-in&code_challenge=x&code_challenge_method=S256"
     async with httpx.AsyncClient(transport=httpx.ASGITransport(provider), base_url=URL) as visitor:
         page = await visitor.post(f"/issuer/authorize?{query}", data={"address": LI})
@@ -114,7 +118,7 @@ async def test_a_mail_server_that_is_down_is_said(tmp_path: Path) -> None:
 async def test_a_scanner_that_sends_head_gets_the_headers_of_the_sign_in_page(
     tmp_path: Path,
 ) -> None:
-    provider = create_provider(tmp_path / "key.json", SUITE, mail("smtp://127.0.0.1:1"))
+    provider = create_provider(tmp_path / "key.json", SUITE, mail("smtp://127.0.0.1:1"), NO_API)
     form = f"/issuer/authorize?redirect_uri={URL}/signed-in&code_challenge=x&code_challenge_method=S256"
     async with httpx.AsyncClient(transport=httpx.ASGITransport(provider), base_url=URL) as scanner:
         head, page = await scanner.head(form), await scanner.get(form)

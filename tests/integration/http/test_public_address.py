@@ -59,7 +59,8 @@ async def deployment(
     suite = SUITE.model_copy(update=officers)
     services = [replace(app.state.service, suite=suite) for app in world.apps.values()]
     mail = NotificationsSettings(smtp_url=SecretStr("smtp://127.0.0.1:1"), mail_from="a@b.example")
-    issuer = create_provider(tmp_path_factory.mktemp("issuer") / "key.json", suite, mail)
+    key = tmp_path_factory.mktemp("issuer") / "key.json"
+    issuer = create_provider(key, suite, mail, httpx.ASGITransport(world.host))
     containers = {"issuer": issuer, "v1": world.host, "operations": world.host}
     hub = create_hub(services, httpx.ASGITransport(by_path(containers)))
 

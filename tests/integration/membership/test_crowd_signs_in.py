@@ -41,6 +41,8 @@ class Network(httpx.AsyncBaseTransport):
         self.answered = 0
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
+        if request.url.path == "/v1/association":  # is the same for all addresses
+            return httpx.Response(404)
         await self.open.wait()
         if self.faults:
             self.faults -= 1

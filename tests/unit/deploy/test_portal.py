@@ -30,7 +30,7 @@ NOTHING = httpx.Response(
 )
 """The API does not have this."""
 
-DATA = ("/v1/rulebook", "/v1/convention", "/v1/event-types")
+DATA = ("/v1/rulebook", "/v1/convention", "/v1/event-types", "/v1/association")
 """What the association's own words come from."""
 
 

@@ -14,6 +14,7 @@ from services.notifications.settings import NotificationsSettings
 from services.notifications.workers import check_mail_server
 from shared.mail import PasswordNeedsTls
 from shared.settings import SuiteSettings
+from tests.integration.deploy.test_sign_in_by_mail import NO_API
 from tests.integration.notifications.outbound.certificates import Authority, authority
 from tests.support.mailbox import mailbox
 
@@ -64,7 +65,9 @@ async def test_a_code_to_sign_in_is_not_sent_with_a_readable_password(tmp_path: 
     door = Door()
     async with mailbox(auth_callback=door, auth_require_tls=False) as box:
         mail = NotificationsSettings(smtp_url=SecretStr(with_password(box.url)), mail_from=SENDER)
-        provider = create_provider(tmp_path / "key.json", SuiteSettings(public_url=URL), mail)
+        provider = create_provider(
+            tmp_path / "key.json", SuiteSettings(public_url=URL), mail, NO_API
+        )
         form = f"/issuer/authorize?redirect_uri={URL}/signed-in&code_challenge=x&code_challenge_method=S256"
         async with httpx.AsyncClient(
             transport=httpx.ASGITransport(provider), base_url=URL

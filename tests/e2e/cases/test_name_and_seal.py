@@ -1,0 +1,198 @@
+"""The association's own name and seal on pages, in letters and certificates, and with the code to sign in."""
+
+import asyncio
+import re
+from collections.abc import AsyncIterator
+from pathlib import Path
+from typing import Any
+
+import httpx
+import pytest
+import pytest_asyncio
+from starlette.applications import Starlette
+
+from deploy.portal import association as kept
+from deploy.portal.app import Portal
+from deploy.portal.sign_in import TOKEN
+from deploy.provider.by_mail import create_provider
+from shared.kernel.actor import Role
+from tests.integration.deploy.test_sign_in_by_mail import LI, SUITE, URL, mail
+from tests.support.association import association
+from tests.support.association_requests import picture
+from tests.support.mailbox import mailbox
+from tests.support.postgres import ZONE
+from tests.support.reader import Reader, main_of, page_of
+from tests.support.topologies import Suite
+from tests.support.world import a_circular
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+SEAL = re.compile(r'<img[^>]* src="(/v1/association/seals/\w+)"')
+
+
+class Secretary(Reader):
+    def __init__(self, suite: Suite) -> None:
+        super().__init__(suite, "secretary", Role.SECRETARY)
+        self._cookie = f"{TOKEN}={suite.issuer.token(sub='secretary', roles=[Role.SECRETARY])}"
+
+    async def submit(self, act: str, file: bytes | None = None, **fields: str) -> httpx.Response:
+        """Send a form. Returns the page that the secretary sees then."""
+        options: dict[str, Any] = {"headers": {"Cookie": self._cookie}}
+        files = None if file is None else {"file": ("seal.png", file, "image/png")}
+        form = {"act": act, **fields}
+        sent = await self._http.post("/en/association", data=form, files=files, **options)
+        return (
+            await self._http.get(sent.headers["location"], **options) if sent.is_redirect else sent
+        )
+
+    async def names(self, zh: str, en: str, shade: int) -> None:
+        await self.submit("PUT association", name_zh=zh, name_en=en)
+        await self.submit("PUT association/seal", picture(shade))
+
+
+class Network(httpx.AsyncHTTPTransport):
+    """Leads to the suite. ``asked``: all paths. ``hangs``: notifications does not say who the association is."""
+
+    def __init__(self, suite: Suite) -> None:
+        super().__init__()
+        self._url = suite.http.base_url
+        self.asked: list[str] = []
+        self.hangs = False
+
+    async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
+        self.asked.append(request.url.path)
+        if self.hangs and request.url.path == "/v1/association":
+            await asyncio.Event().wait()
+        request.url = self._url.copy_with(raw_path=request.url.raw_path)
+        return await super().handle_async_request(request)
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def network(suite: Suite) -> AsyncIterator[Network]:
+    async with Network(suite) as network:
+        yield network
+
+
+def visitor_of(app: Starlette) -> httpx.AsyncClient:
+    return httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url=URL)
+
+
+def new_pages(network: Network) -> httpx.AsyncClient:
+    """A visitor of pages that have just started."""
+    api = httpx.AsyncClient(transport=network, base_url=URL)
+    return visitor_of(Starlette(routes=Portal(api, list, ZONE, URL).routes()))
+
+
+async def test_names_and_office_stand_on_every_page_at_once(suite: Suite) -> None:
+    await suite.http.get("/en/members")
+    office = {"office_address": "示例路1号", "telephone": "123", "icp_number": "京ICP备1号"}
+    names = {"name_zh": "云川协会", "name_en": "A & <B>"}
+    own = await Secretary(suite).submit("PUT association", None, **names, **office)
+    assert 'href="/en/association"' in own.text
+    assert 'value="示例路1号"' in main_of(own)
+    for language, name in (("zh", "云川协会"), ("en", "A &amp; &lt;B&gt;")):
+        head, _, rest = (await suite.http.get(f"/{language}/members")).text.partition("</header>")
+        assert f" · {name}</title>" in head
+        assert f">{name}</a>" in head
+        foot = rest.partition("<footer>")[2]
+        assert all(text in foot for text in office.values())
+        assert re.search('href="https://beian.miit.gov.cn/"[^>]*>京ICP备1号<', foot)
+
+
+async def test_a_seal_can_be_cached_and_removed(suite: Suite) -> None:
+    secretary = Secretary(suite)
+    await secretary.submit("PUT association/seal", picture(1))
+    (address,) = SEAL.findall((await suite.http.get("/en/members")).text)
+    file = await suite.http.get(address)
+    assert (file.content, file.headers["content-type"]) == (picture(1), "image/png")
+    assert "immutable" in file.headers["cache-control"]
+    assert not SEAL.search((await secretary.submit("DELETE association/seal")).text)
+
+
+async def test_bad_input_gets_a_clear_message_and_changes_nothing(suite: Suite) -> None:
+    secretary = Secretary(suite)
+    await secretary.names("云川协会", "Yunchuan", 2)
+    before = await secretary.api.get("/v1/association")
+    for file, said in (
+        (b"<svg/>", "no complete PNG"),
+        (picture().ljust(3_000_000), "500 kB. Make"),
+    ):
+        page = await secretary.submit("PUT association/seal", file)
+        assert (page.status_code, said in page.text) == (422, True)
+    page = await secretary.submit("PUT association", name_zh="两\r\n行", telephone="456")
+    assert (page.status_code, 'value="456"' in page.text) == (422, True)
+    assert await secretary.api.get("/v1/association") == before
+
+
+async def test_changes_at_the_same_time_all_count(suite: Suite) -> None:
+    api = Secretary(suite).api
+    for number in range(5):
+        named, sealed = await asyncio.gather(
+            api.put("/v1/association", {"name_zh": f"第{number}协会"}),
+            api.ask("PUT", "/v1/association/seal", content=picture(10 + number), expect=200),
+        )
+        expected = {**named, "seal_url": sealed.json()["seal_url"]}
+        assert await api.get("/v1/association") == expected
+
+
+async def test_what_was_issued_keeps_its_name_and_seal(suite: Suite) -> None:
+    secretary = Secretary(suite)
+    async with association(suite, 1) as story:
+        (unit,) = story.units
+        member = Reader.of_unit(suite, unit)
+        await secretary.names("旧协会", "Former Association", 3)
+        drafts = [await secretary.api.post("/v1/circulars", a_circular(), 201) for _ in range(2)]
+        await secretary.api.act(drafts[0], "issue")
+        (notice,) = await story.inbox(0, "notifications.circular")
+        certificate = await member.api.post(f"/v1/members/{unit}/certificates", expect=201)
+        await secretary.names("新协会", "Present Association", 4)
+        for path in (f"/inbox/{notice['id']}", page_of(certificate)):
+            issued = await member.html(path)
+            assert ("Former Association" in issued, "Present" in issued) == (True, False)
+            assert await member.file(*SEAL.findall(issued)) == picture(3)
+        assert "Present Association" in await secretary.html(page_of(drafts[1]))
+
+
+async def test_many_pages_cost_one_call_and_the_page_for_complaints_none(
+    suite: Suite, network: Network
+) -> None:
+    await Secretary(suite).names("云川协会", "Yunchuan", 5)
+    assert SEAL.search((await suite.http.get("/en/members")).text)
+    complaints = (await suite.http.get("/en/oversight")).text
+    assert ("Yunchuan" in complaints, "/v1/association" in complaints) == (True, False)
+    async with new_pages(network) as visitor:
+        await visitor.get("/en/oversight")
+        assert network.asked == []
+        for _ in range(3):
+            assert "Yunchuan" in (await visitor.get("/en/members")).text
+    assert network.asked.count("/v1/association") == 1
+
+
+async def test_pages_open_with_the_last_name_while_notifications_hangs(
+    suite: Suite, network: Network, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    await Secretary(suite).names("云川协会", "Yunchuan", 6)
+    async with new_pages(network) as visitor:
+        monkeypatch.setattr(kept, "KEPT_SECONDS", 0)
+        await visitor.get("/en/members")
+        network.hangs = True
+        for _ in range(2):
+            page = await visitor.get("/en/members")
+            assert (page.status_code, "Yunchuan" in page.text) == (200, True)
+    assert network.asked.count("/v1/association") == 2, "only one page has waited"
+
+
+async def test_the_page_and_the_email_to_sign_in_name_the_association(
+    suite: Suite, network: Network, tmp_path: Path
+) -> None:
+    await Secretary(suite).names("云川协会", "Yunchuan", 7)
+    form = f"/issuer/authorize?redirect_uri={URL}/signed-in&code_challenge=x&code_challenge_method=S256"
+    async with mailbox() as mails:
+        provider = create_provider(tmp_path / "key.json", SUITE, mail(mails.url), network)
+        async with visitor_of(provider) as visitor:
+            page = await visitor.post(form, data={"address": LI})
+    assert "云川协会</title>" in page.text
+    assert SEAL.search(page.text)
+    (email,) = mails.to(LI)
+    assert email["From"] == "云川协会 <office@association.cn>"
+    assert email.get_content().splitlines()[-2:] == ["云川协会", "Yunchuan"]
