@@ -2,6 +2,7 @@
 
 from pathlib import Path
 
+from services.amendments.api.drafts import UNRECORDED
 from services.amendments.api.routes import ROUTERS
 from services.amendments.domain import errors, text_errors
 from services.amendments.reactions import REACTIONS
@@ -28,6 +29,7 @@ def amendments(
             "rulebook",
             "founding",
             "proposals",
+            "proposal-drafts",
             "interpretations",
             "amendments-agenda",
             "amendments-figures",
@@ -51,5 +53,6 @@ def amendments(
         migrations=Path(__file__).parent / "migrations",
         keeps_roster=True,
         replay_request=AmendmentsReplayRequested,
+        unrecorded_acts=UNRECORDED,
         uncounted=frozenset({"cast_vote", "list_own_votes"}),
     )

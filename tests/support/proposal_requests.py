@@ -79,6 +79,37 @@ async def submit_proposal(world: World) -> Request:
     return Request("POST", "/v1/proposals", Who.SECRETARY, await a_draft(world))
 
 
+async def drafted(world: World) -> str:
+    """The path of a draft of the unit ``own``."""
+    return path_of((await world.send(await draft_proposal(world))).json())
+
+
+async def draft_proposal(world: World) -> Request:
+    await world.roster()
+    return Request("POST", "/v1/proposal-drafts", Who.FULL, await a_draft(world))
+
+
+async def list_proposal_drafts(world: World) -> Request:
+    await drafted(world)
+    return Request("GET", "/v1/proposal-drafts", Who.FULL)
+
+
+async def read_proposal_draft(world: World) -> Request:
+    return Request("GET", await drafted(world), Who.PUBLIC)
+
+
+async def change_proposal_draft(world: World) -> Request:
+    return Request("PUT", await drafted(world), Who.FULL, await a_draft(world))
+
+
+async def discard_proposal_draft(world: World) -> Request:
+    return Request("DELETE", await drafted(world), Who.FULL)
+
+
+async def submit_proposal_draft(world: World) -> Request:
+    return Request("POST", f"{await drafted(world)}/submission", Who.FULL)
+
+
 async def list_proposals(_: World) -> Request:
     return Request("GET", "/v1/proposals", Who.PUBLIC)
 
@@ -117,6 +148,10 @@ async def withdraw_proposal(world: World) -> Request:
     return Request("POST", f"{path_of(await proposed(world))}/withdrawal", Who.SECRETARY)
 
 
+async def abandon_proposal(world: World) -> Request:
+    return Request("POST", f"{path_of(await gathering(world))}/abandonment", Who.OTHER)
+
+
 async def extend_ballot(world: World) -> Request:
     ballot = await opened(world)
     later = datetime.fromisoformat(ballot["closes_at"]) + timedelta(days=3)
@@ -143,6 +178,12 @@ async def promulgate_proposal(world: World) -> Request:
 
 PROPOSAL_REQUESTS = (
     submit_proposal,
+    draft_proposal,
+    list_proposal_drafts,
+    read_proposal_draft,
+    change_proposal_draft,
+    discard_proposal_draft,
+    submit_proposal_draft,
     list_proposals,
     read_proposal,
     read_proposal_redline,
@@ -152,6 +193,7 @@ PROPOSAL_REQUESTS = (
     support_proposal,
     retract_support,
     withdraw_proposal,
+    abandon_proposal,
     extend_ballot,
     cast_vote,
     list_own_votes,

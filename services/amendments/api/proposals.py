@@ -75,6 +75,7 @@ async def submit_proposal(body: SubmitProposal, desk: CurrentDesk) -> ProposalOu
 
     A member's proposal needs supporters: by default, one tenth of all members for an amendment, and one member for an annex.
     As soon as there are enough, the ballot is called. The content of a proposal cannot be changed after its submission.
+    To read it and show it to others first, use `POST /v1/proposal-drafts`.
     """
     proposal = await proposals.submit_proposal(
         desk.work, desk.actor, body.base_version, body.draft()
@@ -221,6 +222,18 @@ async def withdraw_proposal(
 ) -> ProposalOut:
     """Possible until the ballot opens."""
     await proposals.withdraw_proposal(desk.work, proposal_id, expected)
+    return await desk.proposal(proposal_id)
+
+
+@router.post(
+    "/{proposal_id}/abandonment",
+    dependencies=[Depends(UNITS)],
+    summary="Withdraw a proposal of your unit",
+    tags=[PROPOSING],
+)
+async def abandon_proposal(proposal_id: ProposalId, desk: CurrentDesk) -> ProposalOut:
+    """Possible until the ballot is called, also if other units support it. The proposal is then `withdrawn` for good."""
+    await proposals.abandon_proposal(desk.work, proposal_id, desk.actor)
     return await desk.proposal(proposal_id)
 
 

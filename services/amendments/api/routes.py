@@ -2,7 +2,7 @@
 
 from fastapi import APIRouter
 
-from services.amendments.api import convention, founding, interpretations, proposals, texts
+from services.amendments.api import convention, drafts, founding, interpretations, proposals, texts
 from services.amendments.api.desk import READERS
 from services.amendments.store.agenda import coming
 from services.amendments.store.figures import FIGURES
@@ -14,6 +14,7 @@ ROUTERS: tuple[APIRouter, ...] = (
     texts.router,
     founding.router,
     interpretations.router,
+    drafts.router,
     proposals.router,
     proposals.votes_router,
     agenda_router("amendments", READERS, coming),

@@ -49,6 +49,8 @@ class Standing:
             yield from actor.roles
             if actor.member_id is not None:
                 yield from ("voter", "supporter" if self.supports_it else "member")
+                if actor.member_id == proposal.member_id:
+                    yield "author"
             if proposal.member_id is None and actor.has(Role.SECRETARY):
                 yield "proposer"
 

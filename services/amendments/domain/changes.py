@@ -106,12 +106,12 @@ class Base:
             + [p.id for i in repealed for p in self.text.within(i)]
         )
 
-    def numbered(self, draft: Draft) -> Draft:
+    def numbered(self, draft: Draft, taken: Collection[str] = ()) -> Draft:
         """``draft`` with the next free numbers for insertions whose numbers other amendments have taken since its submission.
 
-        What is inserted under such a provision moves with it.
+        What is inserted under such a provision moves with it. ``taken``: further ids that are not free.
         """
-        used = set(self.text.by_id)
+        used = {*self.text.by_id, *taken}
         moved: dict[str | None, str] = {}
         changes: list[Change] = []
         for change in draft.changes:

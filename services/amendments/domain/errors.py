@@ -18,10 +18,24 @@ class AnnexNumberTaken(Conflict):
     title = Text("该附件序号已被另一提案使用", "Another proposal already uses this annex number")
 
 
-class NotTheOrgansProposal(Forbidden):
-    """Only a proposal of the association can be withdrawn.
+class DraftSubmitted(Conflict):
+    """The draft has been submitted, so it cannot be changed, discarded or submitted again."""
 
-    A member's proposal cannot. Its supporters can take back their support until the ballot is called.
+    zh = "该草稿已经提交，不能再修改、删除或提交。"
+    title = Text("草稿已经提交", "The draft has been submitted")
+
+
+class NotYourProposal(Forbidden):
+    """Only the unit that made a proposal can withdraw it. Other units can take back their support."""
+
+    zh = "只有提出提案的单位可以撤回提案，其他单位可以收回支持。"
+    title = Text("该提案不是贵单位提出的", "Your unit did not make this proposal")
+
+
+class NotTheOrgansProposal(Forbidden):
+    """The secretary can withdraw only a proposal of the association.
+
+    A member's proposal is withdrawn by the unit that made it, until the ballot is called.
     """
 
     zh = "只能撤回协会的提案。"

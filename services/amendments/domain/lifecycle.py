@@ -12,7 +12,7 @@ class ProposalStatus(StrEnum):
 
     ``gathering``: a member's proposal waits for enough supporters. ``notice``: the ballot is announced, but not open yet.
     ``open``: members vote. ``closed``: the votes are being counted, which takes about a second. ``lapsed``: the proposal did
-    not get enough supporters in time. ``withdrawn``: by the organ, or because the last supporter of a member's proposal took
+    not get enough supporters in time. ``withdrawn``: by the organ or the unit that made it, or because its last supporter took
     back its support. ``overtaken``: a later version of the convention changed the same provision or rule.
     """
 
@@ -54,7 +54,7 @@ PROPOSAL = Lifecycle("proposal", _S.GATHERING,
     # action                 from                       to            by
     (_A.SUPPORT,            "gathering",                "",           "member"),
     (_A.SUPPORT_RETRACTION, "gathering",                "",           "supporter"),
-    (_A.ABANDONMENT,        "gathering",                "withdrawn",  ""),
+    (_A.ABANDONMENT,        "gathering",                "withdrawn",  "author"),
     (_A.CALL,               "gathering",                "notice",     ""),
     (_A.LAPSE,              "gathering",                "lapsed",     ""),
     (_A.WITHDRAWAL,         "notice",                   "withdrawn",  "proposer"),

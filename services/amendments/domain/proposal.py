@@ -14,6 +14,7 @@ from services.amendments.domain.errors import (
     ExtensionNotLater,
     ExtensionTooLong,
     NotTheOrgansProposal,
+    NotYourProposal,
     ProposerExtends,
     ProposerPromulgates,
     VoterExtends,
@@ -234,6 +235,11 @@ class Proposal:
         """Record that the proposal became ``version`` of the convention."""
         self._change(ProposalAction.PROMULGATION, now)
         self.convention_version, self.due_at, self.remind_at = version, None, None
+
+    def check_made_by(self, member_id: str) -> None:
+        """Check that this unit made the proposal. Raises NotYourProposal."""
+        if member_id != self.member_id:
+            raise NotYourProposal
 
     def end(self, action: ProposalAction, now: datetime) -> None:
         """End the proposal without a change of the convention: it lapses, is withdrawn or is overtaken.

@@ -136,6 +136,19 @@ proposals = Table(
 Index("ix_proposals_due_at", proposals.c.due_at, postgresql_where=proposals.c.due_at.is_not(None))
 Index("ix_proposals_created", proposals.c.created_at, proposals.c.id)
 
+proposal_drafts = Table(
+    "proposal_drafts",
+    metadata,
+    Column("id", IdText, primary_key=True, comment="Random. Whoever has it can read the draft"),
+    Column("version", Integer, nullable=False),
+    Column("written_by", SubjectText, nullable=False),
+    Column("member_id", IdText, index=True, comment="Null if a secretary wrote it for the organ"),
+    Column("base_version", Integer, nullable=False),
+    Column("draft", ValueJson(Draft), nullable=False),
+    Column("proposal_id", IdText, comment="Null until it is submitted"),
+    Column("updated_at", Instant, nullable=False),
+)
+
 supports = Table(
     "supports",
     metadata,

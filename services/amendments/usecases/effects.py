@@ -1,6 +1,7 @@
 """Tries the rules that a proposal changes on the past."""
 
 from services.amendments.domain import effect
+from services.amendments.domain.drafts import ProposalDraft
 from services.amendments.domain.effect import Effect
 from services.amendments.domain.proposal import Proposal
 from services.amendments.domain.rules import ALL_ENTRIES, SetRule, rulebook_with
@@ -13,8 +14,10 @@ from shared.kernel.rulebook import Rulebook
 from shared.kernel.terms import civil_day, end_of
 
 
-async def effects_of(reading: Reading, proposal: Proposal) -> list[Effect]:
+async def effects_of(reading: Reading, proposal: Proposal | ProposalDraft) -> list[Effect]:
     """The effect of each rule that ``proposal`` changes, also of those that change by analogy."""
+    if not proposal.draft.rule_changes:
+        return []
     base = await get_version(reading, proposal.base_version)
     before = await get_rulebook(reading, base.rulebook_version)
     after = rulebook_with(before, proposal.draft.rule_changes, ALL_ENTRIES)

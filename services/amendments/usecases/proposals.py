@@ -120,6 +120,13 @@ async def withdraw_proposal(work: Work, proposal_id: str, expected: Expected) ->
     return proposal
 
 
+async def abandon_proposal(work: Work, proposal_id: str, actor: Actor) -> None:
+    """Withdraw a proposal of the caller's unit. Raises NotAllowedNow once the ballot is called, and NotYourProposal."""
+    proposal = await proposals.lock_proposal(work, proposal_id)
+    proposal.check_made_by(member_of(actor))
+    await end_proposal(work, proposal, ProposalAction.ABANDONMENT)
+
+
 async def end_proposal(work: Work, proposal: Proposal, action: ProposalAction) -> None:
     """End a locked proposal without a change of the convention, and publish the event for it."""
     proposal.end(action, work.now)

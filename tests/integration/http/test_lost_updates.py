@@ -67,6 +67,8 @@ OPTIONAL: list[Operation] = [
     ("notifications", "enable_endpoint"),
     ("notifications", "confirm_endpoint"),
     ("notifications", "recover_endpoint"),
+    ("amendments", "change_proposal_draft"),
+    ("amendments", "submit_proposal_draft"),
     ("amendments", "withdraw_proposal"),
     ("amendments", "promulgate_proposal"),
 ]

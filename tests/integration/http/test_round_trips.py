@@ -22,6 +22,7 @@ SEVERAL = {
     "amendments.read_convention": 2,
     "amendments.read_redline": 2,
     "amendments.read_founding": 2,
+    "amendments.read_proposal_draft": 2,
     "amendments.read_proposal_redline": 2,
     "cases.read_supervision_pack": 2,
     "membership.list_application_documents": 2,

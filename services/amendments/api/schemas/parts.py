@@ -1,11 +1,12 @@
 """Schemas that several request bodies and responses share, and values for their examples."""
 
 from dataclasses import asdict
-from typing import Annotated, Self
+from typing import Annotated, Literal, Self
 
 from pydantic import Field, JsonValue, model_validator
 from pydantic_core import PydanticCustomError
 
+from services.amendments.domain.changes import Change
 from services.amendments.domain.provision import Wording
 from services.amendments.domain.rules import SetRule
 from shared.http.strict import Body, Flag, Line, Prose, Whole
@@ -129,3 +130,29 @@ class TermOut(View):
 def value_out(value: Ratio | Term) -> RatioOut | TermOut:
     """The view of the value of a rule."""
     return RatioOut(**asdict(value)) if isinstance(value, Ratio) else TermOut(**asdict(value))
+
+
+class ChangeOut(View):
+    """A change of the text."""
+
+    kind: Literal["replace", "insert", "repeal"]
+    id: str
+    texts: WordingOut | None = None
+    parent: str | None = None
+
+    @classmethod
+    def of(cls, change: Change) -> "ChangeOut":
+        """The view of ``change``."""
+        return cls.model_validate(asdict(change))
+
+
+class RuleChangeOut(View):
+    """A new value for an entry of the rulebook."""
+
+    key: str
+    value: RatioOut | TermOut
+
+    @classmethod
+    def of(cls, rule: SetRule) -> "RuleChangeOut":
+        """The view of ``rule``."""
+        return cls(key=rule.key, value=value_out(rule.value))

@@ -11,13 +11,13 @@ from services.amendments.api.schemas.parts import (
     DIGEST,
     PROPOSAL_ID,
     THREE_QUARTERS,
+    ChangeOut,
     RatioOut,
     RuleChangeIn,
-    TermOut,
+    RuleChangeOut,
     TextIn,
     TitleIn,
     WordingOut,
-    value_out,
 )
 from services.amendments.api.schemas.texts import ProvisionId
 from services.amendments.domain.changes import (
@@ -138,22 +138,6 @@ class Promulgate(Body):
     model_config = sent({"in_force_on": "2026-07-01"})
 
     in_force_on: Annotated[Day | None, Field(description="By default today.")] = None
-
-
-class ChangeOut(View):
-    """A change of the text."""
-
-    kind: Literal["replace", "insert", "repeal"]
-    id: str
-    texts: WordingOut | None = None
-    parent: str | None = None
-
-
-class RuleChangeOut(View):
-    """A new value for an entry of the rulebook."""
-
-    key: str
-    value: RatioOut | TermOut
 
 
 class NeededOut(View):
@@ -306,11 +290,8 @@ class ProposalOut(View):
             legal_name_en=row.legal_name_en,
             title=WordingOut.of(draft.title),
             reasons=WordingOut.of(draft.reasons),
-            changes=[ChangeOut.model_validate(asdict(change)) for change in draft.changes],
-            rule_changes=[
-                RuleChangeOut(key=rule.key, value=value_out(rule.value))
-                for rule in draft.rule_changes
-            ],
+            changes=[ChangeOut.of(change) for change in draft.changes],
+            rule_changes=[RuleChangeOut.of(rule) for rule in draft.rule_changes],
             draft_digest=draft.digest,
             base_version=proposal.base_version,
             supporters=row.supporters,

@@ -1,0 +1,143 @@
+"""``/v1/proposal-drafts``: a proposal is written, read and shown to others before it is submitted."""
+
+from contextlib import suppress
+from typing import Annotated
+
+from fastapi import APIRouter, Depends
+
+from services.amendments.api.desk import AmendmentsDesk, CurrentDesk
+from services.amendments.api.proposals import EVERYONE, PROPOSING
+from services.amendments.api.schemas.drafts import ListedDraftOut, ProposalDraftOut
+from services.amendments.api.schemas.parts import ChangeOut, RuleChangeOut, WordingOut
+from services.amendments.api.schemas.proposals import (
+    EffectOut,
+    ProposalOut,
+    RuleEffectOut,
+    SubmitProposal,
+)
+from services.amendments.api.schemas.texts import RedlineOut
+from services.amendments.domain.changes import apply
+from services.amendments.domain.drafts import ProposalDraft
+from services.amendments.domain.errors import ProposerPromulgates
+from services.amendments.domain.text_errors import ChangesNotApplicable
+from services.amendments.store import drafts as store
+from services.amendments.store.convention import get_version
+from services.amendments.usecases import drafts
+from services.amendments.usecases.effects import effects_of
+from shared.db.rows import from_row
+from shared.http.access import Access
+from shared.http.bodies import LARGE_JSON
+from shared.http.dependencies import id_path
+from shared.http.etags import IfMatch
+from shared.http.paging import CurrentPager, Page
+from shared.http.route import WorkRoute
+from shared.http.withheld import leads_to
+from shared.kernel.actor import Role, Scope
+
+AUTHORS = Access(roles=frozenset({Role.SECRETARY}), scope=Scope.VOTE)
+
+UNRECORDED = frozenset({"draft_proposal", "change_proposal_draft", "discard_proposal_draft"})
+"""The record of acts would show officers who writes a draft, and its address."""
+
+router = APIRouter(
+    prefix="/v1/proposal-drafts",
+    tags=[PROPOSING],
+    dependencies=[Depends(LARGE_JSON)],
+    route_class=WorkRoute,
+)
+
+DraftId = Annotated[str, id_path("pdr")]
+
+
+@router.post("", dependencies=[Depends(AUTHORS)], status_code=201, summary="Draft a proposal")
+async def draft_proposal(body: SubmitProposal, desk: CurrentDesk) -> ProposalDraftOut:
+    """The draft belongs to your unit, or to you as the secretary. Nobody is told of it.
+
+    It is checked like a proposal. Empty lines and indents are removed from provisions, and an inserted provision whose
+    number is taken gets the next one.
+    """
+    id = await drafts.draft_proposal(desk.work, desk.actor, body.base_version, body.draft())
+    return desk.created(await _shown(desk, id))
+
+
+@router.get("", dependencies=[Depends(AUTHORS)], summary="Your drafts of proposals")
+async def list_proposal_drafts(desk: CurrentDesk, pager: CurrentPager) -> Page[ListedDraftOut]:
+    """Those that are not submitted, the last changed one first."""
+    return await pager.page(
+        desk.reading,
+        store.OF_UNIT if desk.actor.member_id else store.OF_SECRETARY,
+        lambda row: ListedDraftOut.of(row, desk.url),
+        member_id=desk.actor.member_id,
+        subject=desk.actor.subject,
+    )
+
+
+@router.get("/{draft_id}", dependencies=[Depends(EVERYONE)], summary="A draft of a proposal")
+async def read_proposal_draft(draft_id: DraftId, desk: CurrentDesk) -> ProposalDraftOut:
+    """Whoever has the address can read the draft, also without a token. The address cannot be guessed."""
+    return await _shown(desk, draft_id)
+
+
+@router.put("/{draft_id}", dependencies=[Depends(AUTHORS)], summary="Change a draft of a proposal")
+async def change_proposal_draft(
+    draft_id: DraftId, body: SubmitProposal, expected: IfMatch, desk: CurrentDesk
+) -> ProposalDraftOut:
+    """The body replaces the whole content. The address stays."""
+    await drafts.change_draft(
+        desk.work, draft_id, desk.actor, body.base_version, body.draft(), expected=expected
+    )
+    return await _shown(desk, draft_id)
+
+
+@router.delete(
+    "/{draft_id}",
+    dependencies=[Depends(AUTHORS)],
+    status_code=204,
+    summary="Discard a draft of a proposal",
+)
+async def discard_proposal_draft(draft_id: DraftId, desk: CurrentDesk) -> None:
+    """The draft is deleted, and its address leads nowhere."""
+    await drafts.discard_draft(desk.work, draft_id, desk.actor)
+
+
+@router.post(
+    "/{draft_id}/submission",
+    dependencies=[Depends(AUTHORS)],
+    status_code=201,
+    summary="Submit a draft as a proposal",
+    openapi_extra=leads_to(ProposerPromulgates(), Role.SECRETARY),
+)
+async def submit_proposal_draft(
+    draft_id: DraftId, expected: IfMatch, desk: CurrentDesk
+) -> ProposalOut:
+    """The same as `POST /v1/proposals` with the content of the draft. A draft is submitted only once.
+
+    If another proposal has taken the number of a new annex meanwhile, the annex gets the next one.
+    """
+    proposal = await drafts.submit_draft(desk.work, draft_id, desk.actor, expected)
+    return await desk.proposal(proposal.id, created=True)
+
+
+async def _shown(desk: AmendmentsDesk, draft_id: str) -> ProposalDraftOut:
+    row = await store.get_shown(desk.reading, draft_id)
+    kept = from_row(ProposalDraft, row)
+    base = (await get_version(desk.reading, kept.base_version)).text
+    redline = effect = None
+    # Until the first proposal, an import can replace the text under the same number.
+    with suppress(ChangesNotApplicable):
+        found = await effects_of(desk.reading, kept)
+        redline = RedlineOut.of(base, apply(base, kept.draft.changes))
+        effect = EffectOut(rules=[RuleEffectOut.of(one) for one in found])
+    is_outdated = redline is None or kept.base_version != row.latest_version
+    shown = ProposalDraftOut.from_row(
+        row,
+        **dict(ListedDraftOut.of(row, desk.url)),
+        allowed_actions=kept.open_to(desk.actor, is_outdated=is_outdated),
+        reasons=WordingOut.of(kept.draft.reasons),
+        changes=[ChangeOut.of(change) for change in kept.draft.changes],
+        rule_changes=[RuleChangeOut.of(rule) for rule in kept.draft.rule_changes],
+        is_outdated=is_outdated,
+        redline=redline,
+        effect=effect,
+    )
+    return desk.versioned(shown, kept.version)
