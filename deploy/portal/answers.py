@@ -12,7 +12,7 @@ SHOWN_ONCE = ("secret", "code", "receipt")
 TO_READ = ("POST oversight-reports/follow-up", "POST convention/imports")
 """The calls whose answer says more than any page."""
 
-_WITH_PAGES = {"proposals", "members", *(section.path for section in SECTIONS if section.key)}
+_WITH_PAGES = {"proposals", "proposal-drafts", "members", *(s.path for s in SECTIONS if s.key)}
 
 
 def must_be_shown(call: str, answer: Mapping[str, Any], *, is_only_checked: bool) -> bool:

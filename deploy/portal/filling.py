@@ -14,9 +14,6 @@ RULINGS = ("decision", "discontinuance", "reconsideration")
 def begun_with(act: Act, found: Mapping[str, Any], asked: Mapping[str, str]) -> dict[str, Any]:
     """The values with which the form of ``act`` begins. ``found``: what its page shows. ``asked``: the query of its link."""
     item, kind = found.get("item"), act.operation.template.rpartition("/")[2]
-    if base := found.get("base"):
-        latest = max(one["version"] for one in (base["version"], *base["to_come"]))
-        return {"base_version": latest, **asked}
     if not item:
         words = (w for w in _items(found.get("found") or {}) if f"/{w.get('type')}" in act.target)
         return next((fields_of(w["own"] or w["builtin"]) for w in words), dict(asked))

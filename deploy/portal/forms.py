@@ -27,6 +27,9 @@ PUBLIC_PATHS = ("oversight-reports", "oversight-reports/follow-up")
 CHOICE = "unit:"
 """The name of the field with the chosen unit begins with this. The text that was typed follows."""
 
+UNLESS = ":unless"
+"""A field counts as empty if it has the same text as the one whose name is its own with this ending."""
+
 TOO_LARGE = {
     "zh": "{} 过大，尚未提交任何内容。请拆分或压缩该文件，其余内容已保留。",
     "en": "{} is too large, so nothing was handed in. Split it or make it smaller. The rest is kept.",
@@ -109,9 +112,10 @@ class Forms:
         if field.kind == "files":
             return await self._exhibits(field, given) or MISSING
         texts = [str(value).replace("\r\n", "\n").strip() for value in given]
-        texts = [text for text in texts if text]
+        unchanged = str(form.get(f"{field.path}{UNLESS}", "")).replace("\r\n", "\n")
+        texts = [text for text in texts if text not in ("", unchanged)]
         if field.kind == "checkbox":
-            return bool(texts) if texts or field.required else MISSING
+            return texts not in ([], ["false"]) if texts or field.required else MISSING
         if field.kind in ("many", "lines", "members"):
             lines = [line.strip() for text in texts for line in text.splitlines() if line.strip()]
             if field.kind == "members":

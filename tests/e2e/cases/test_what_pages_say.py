@@ -44,16 +44,17 @@ async def apply(applicant: Reader, seed: int, **but: Any) -> dict[str, Any]:
 
 
 async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -> None:
-    """On the form to propose, on her home page, and on the proposal."""
+    """Before she submits it, on her home page, and on the proposal."""
     who = "Who can: a secretary who neither proposed nor supported it."
     async with association(suite) as story:
         she, other = (Reader(suite, name, Role.SECRETARY) for name in ("she", "other"))
-        assert who in await she.text("/proposals?do=new")
-        assert who not in await Reader.of_unit(suite, story.units[A]).text("/proposals?do=new")
         base = (await she.api.get("/v1/convention"))["version"]["version"]
         change = {"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}
         words = {"title": {"zh": "修改第五条"}, "reasons": {"zh": "更为清楚。"}}
         draft = {"base_version": base, "changes": [change], **words}
+        for author in (she, Reader.of_unit(suite, story.units[A])):
+            kept = await author.api.post("/v1/proposal-drafts", draft, expect=201)
+            assert (who in await author.text(page_of(kept))) == (author is she)
         proposal = await she.api.post("/v1/proposals", draft, expect=201)
         path, page = path_of(proposal), page_of(proposal)
         await story.days(16)

@@ -59,7 +59,8 @@ async def amend_the_convention(they: Visitor, voters: int) -> None:
     """The secretary proposes an amendment. The members vote for a longer time, and another secretary promulgates it (Art. 27)."""
     await they.open("/convention")
     await they.follow("Propose a change")
-    await they.do("Propose an amendment", A_PROPOSAL)
+    await they.do("Save the draft", A_PROPOSAL)
+    await they.do("Submit the proposal")
     await they.sees("This English text does not show the change that is proposed")
     path = they.path
     await they.suite.advance(16)
@@ -84,21 +85,31 @@ async def amend_the_convention(they: Visitor, voters: int) -> None:
 
 
 async def give_up_proposals(they: Visitor) -> None:
-    """A member takes back its support of another member's proposal. The secretary withdraws one of the organ."""
+    """A member takes back its support of a proposal, and its author withdraws it. The secretary proposes it again, and withdraws it."""
     proposal = {**A_PROPOSAL, "changes.0.texts.zh": "另一条文。"}
     await they.become("member-a")
     await they.open("/convention")
     await they.follow("Propose a change")
-    await they.do("Propose an amendment", proposal)
+    await they.do("Save the draft", proposal)
+    await they.follow("Change the draft")
+    await they.do("Save the draft", {"title.en": "To change Art. 1 once more"})
+    await they.do("Submit the proposal")
     path = they.path
     await they.become("member-b")
     await they.open(path)
     await they.do("Support")
     await they.do("Take back your support")
+    await they.become("member-a")
+    await they.open(path)
+    await they.do("Withdraw")
+    await they.follow("Propose again")
+    await they.do("Save the draft")
+    await they.do("Discard the draft")
     await they.become("secretary")
-    await they.open("/convention")
-    await they.follow("Propose a change")
-    await they.do("Propose an amendment", proposal)
+    await they.open(path)
+    await they.follow("Propose again")
+    await they.do("Save the draft")
+    await they.do("Submit the proposal")
     await they.do("Withdraw")
 
 

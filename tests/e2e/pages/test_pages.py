@@ -102,6 +102,7 @@ OTHERWISE = {
     "imports/{import_id}/claim-codes": "in a demonstration, imported members have representatives",
     "claim-codes": "in a demonstration, imported members have representatives",
     "members/{member_id}/takeover": "the people of a demonstration keep their units",
+    "proposals": "for programs; people submit a draft",
     "documents": "other forms upload their files with it",
     "documents/{id}/erasure": "for a court order, by the API only",
     "oversight-reports/{id}/answer": "needs the authority's private key: `gongyue oversight`",

@@ -292,8 +292,8 @@ async def test_records_cite_the_wording_that_counted(world: World, read: Read) -
 async def test_a_proposal_begins_with_the_latest_version(world: World, read: Read) -> None:
     """The API accepts no other one, also while it is not in force."""
     version, _ = await amend(world, change("replace", "art_15", zh="以后施行。"))
-    form = await read("/proposals?do=new", Who.SECRETARY, as_html=True)
+    form = await read("/proposals?do=new&provision=art_15", Who.SECRETARY, as_html=True)
     await world.pass_time(DAY)
-    assert f'name="base_version" type="number" value="{version}"' in form
+    assert f'name="base_version" value="{version}"' in form
     assert f"Version {version} is published" in form
-    assert "A proposal of the association goes to a ballot without supporters." in form
+    assert ">以后施行。</textarea>" in form
