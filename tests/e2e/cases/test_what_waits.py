@@ -154,7 +154,7 @@ async def test_a_party_reads_whose_turn_it_is_and_has_a_duty_only_in_its_own(sui
 
         await story.do(story.unit(A), dispute, "mediation-consent")
         said = await second.done(page, f"POST {page[1:]}/mediation-consent")
-        assert "Next: Mediation · Who: a mediator, who has yet to take it on · by " in said
+        assert "Next: Mediation · Who: a mediator (nobody has it yet) · by " in said
         assert await about(first, dispute) == await about(second, dispute) == []
         await story.do(story.mediator(), dispute, "assignment", **NO_CONFLICT)
         assert len(await about(first, dispute)) == 1
