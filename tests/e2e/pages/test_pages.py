@@ -16,7 +16,7 @@ from deploy.portal.schema import Calls
 from shared.db.work import Database
 from shared.kernel.actor import Role
 from tests.e2e.pages import cases, convention, members, notices, proofs
-from tests.e2e.pages.visitor import TIMEOUT_MS, Visitor, visiting
+from tests.e2e.pages.visitor import TIMEOUT_MS, OfficersOnPhones, Visitor, visiting
 from tests.support.browser import chromium, reload_with_old_token
 from tests.support.events import add_dead_event
 from tests.support.eventually import eventually
@@ -34,8 +34,17 @@ async def browser() -> AsyncIterator[Browser]:
         yield running
 
 
+@pytest.fixture(
+    scope="module", params=[Visitor, pytest.param(OfficersOnPhones, marks=pytest.mark.soak)]
+)
+def kind(request: pytest.FixtureRequest) -> type[Visitor]:
+    return request.param
+
+
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def suite(postgres: TestPostgres, browser: Browser) -> AsyncIterator[Suite]:
+async def suite(
+    postgres: TestPostgres, browser: Browser, kind: type[Visitor]
+) -> AsyncIterator[Suite]:
     """The whole suite with a short list of members, whose legal representatives can sign in."""
     async with embedded(postgres) as suite:
         registrar = Caller(
@@ -117,7 +126,9 @@ OTHERWISE = {
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module", autouse=True)
-async def acts(browser: Browser, suite: Suite, postgres: TestPostgres) -> set[str]:
+async def acts(
+    browser: Browser, suite: Suite, postgres: TestPostgres, kind: type[Visitor]
+) -> set[str]:
     """What people have done by clicks: the main job, then all other acts. Each test needs the data that this leaves."""
     url = postgres.server.url("notifications", "notifications")
     database = Database(url, zone=ZONE)
@@ -126,7 +137,7 @@ async def acts(browser: Browser, suite: Suite, postgres: TestPostgres) -> set[st
         async with database.begin() as work:
             await add_dead_event(work)
 
-    async with visiting(browser, suite, Visitor) as they:
+    async with visiting(browser, suite, kind) as they:
         await main_job(they)
         await other_acts(they)
         await notices.handle_stuck_events(they, insert_dead_event)

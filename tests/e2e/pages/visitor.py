@@ -13,16 +13,18 @@ from tests.support.topologies import Suite
 
 TIMEOUT_MS = 60_000
 PATIENCE_SECONDS = 30
+PHONE, DESK = 390, 1440
 NOTHING: Mapping[str, str | bool] = {}
 
 
 class Visitor:
-    """Each person has a window. ``page`` is the window of the present one.
+    """Each person has a window: officers at a desk, others on a phone. ``page`` is the window of the present one.
 
     ``acts``: the method and path of every form that was sent. ``strangers``: the URLs of other hosts that a page has asked for.
     """
 
     page: Page
+    members_width, officers_width = PHONE, DESK
 
     def __init__(self, browser: Browser, suite: Suite) -> None:
         self.suite = suite
@@ -35,7 +37,11 @@ class Visitor:
     async def become(self, hint: str) -> None:
         """Continue in the window of a person of the demonstration, or without signing in (``public``)."""
         if hint not in self._windows:
-            context = await self._browser.new_context(java_script_enabled=False, locale="en")
+            is_officer = not hint.startswith(("member", "applicant", "public"))
+            width = self.officers_width if is_officer else self.members_width
+            context = await self._browser.new_context(
+                java_script_enabled=False, locale="en", viewport={"width": width, "height": 844}
+            )
             self.page = await context.new_page()
             self.page.set_default_timeout(TIMEOUT_MS)
             self.page.on("request", self._note)
@@ -163,6 +169,12 @@ class Visitor:
             await asyncio.sleep(0.2)
             await self.page.reload()
         raise AssertionError(f"{text!r} is missing in {await self.page.inner_text('main')}")
+
+
+class OfficersOnPhones(Visitor):
+    """The same with the other widths."""
+
+    members_width, officers_width = DESK, PHONE
 
 
 Kind = TypeVar("Kind", bound=Visitor)
