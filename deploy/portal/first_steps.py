@@ -25,6 +25,7 @@ def calls_for(shown: Mapping[str, Any]) -> dict[str, str]:
     """The calls that say how far the steps are. ``shown``: the results of the calls of the home page."""
     if not _is_new(shown):
         return {
+            "association": f"{OFFICERS}: association",
             "represented": "registrar: members?represented=true&limit=1",
             "versions": f"{OFFICERS}: convention/versions?limit=1",
             "issued": "secretary: circulars?status=issued&limit=1",
@@ -51,7 +52,9 @@ def steps_for(
 
 def _of_association(found: Mapping[str, Any]) -> list[Step]:
     has_members = found["register"]["members_count"] > 0
+    name = found["association"] or {}
     return [
+        Step("step.name", "association", "secretary", any(map(name.get, ("name_zh", "name_en")))),
         Step("step.members", "imports?do=new", "registrar", has_members),
         Step("step.people", "claim-codes", "registrar", has_members and _any(found["represented"])),
         Step("step.text", "convention?do=imports", "secretary", _any(found["versions"])),

@@ -64,12 +64,13 @@ async def test_an_association_and_its_members_are_led_through_their_first_steps(
             assert "<form" in await reader.html(unescape(link)) or "?" not in link
 
     officer = Reader(suite, "founder", Role.SECRETARY, Role.REGISTRAR)
-    assert await done(officer) == [False] * 4
+    assert await done(officer) == [False] * 5
     assert "Nothing waits" not in await officer.text("/")
     await follow_links(officer)
     await with_convention(suite)
     async with association(suite, 1) as story:
-        assert await done(officer) == [True, True, True, False]
+        assert await done(officer) == [False, True, True, True, False]
+        await officer.api.put("/v1/association", {"name_zh": "示例协会"})
         await issue_circular(story, kind="all")
         assert await done(officer) == []
 
