@@ -86,7 +86,10 @@ async def test_the_search_finds_a_unit_that_has_left(suite: Suite) -> None:
         assert path in page
         assert "Left on" in page
         assert path not in await public.html("/members")
-        assert path in await public.html("/members?status=ceased")
+        former = await public.html("/members?status=ceased")
+        assert path in former
+        (sheet,) = re.findall(r'href="(\S+\.csv\S*)"', former)
+        assert unit["identifier"] in (await public.file(sheet)).decode()
         assert "former members were searched, too" in await public.text("/members?q=nobody")
 
 

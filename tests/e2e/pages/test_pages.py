@@ -188,6 +188,13 @@ async def test_people_choose_among_units_with_similar_names(browser: Browser, su
 WIDTHS = (390, 1440)
 VISITORS = ("member-a", "registrar", "secretary", "case_officer", "operator")
 
+ENDS_WITH_THE_FOOTER = """() => {
+    document.querySelector(".people")?.remove();
+    const top = (part) => document.querySelector(part).getBoundingClientRect().top;
+    return top("footer") > top("main");
+}"""
+"""Also without the bar of a demonstration, which is a row of the layout."""
+
 
 async def faults_of(page: Page, answer: Response | None) -> list[str]:
     """What is wrong with the page that ``answer`` has brought: its status, its width, and what axe finds."""
@@ -198,6 +205,8 @@ async def faults_of(page: Page, answer: Response | None) -> list[str]:
         if await page.evaluate("document.documentElement.scrollWidth > innerWidth"):
             faults.append(f"{url}: too wide for {width}")
     found = (await Axe().run(page)).response["violations"]
+    if not await page.evaluate(ENDS_WITH_THE_FOOTER):
+        faults.append(f"{url}: the footer stands above the content")
     return faults + [f"{url}: {v['id']}: {v['nodes'][0]['html']}" for v in found]
 
 
