@@ -23,7 +23,10 @@ from tests.support.mailbox import Mailbox, mailbox
 from tests.support.postgres import TestPostgres
 from tests.support.topologies import Suite
 
-OFFICERS = "registrar@unit.example registrar, registrar-2@unit.example registrar"
+OFFICERS = (
+    "registrar@unit.example registrar, registrar-2@unit.example registrar,"
+    " secretary@unit.example secretary"
+)
 A_WISH = "请协调各单位采用统一的接口。" * 20
 
 

@@ -9,6 +9,7 @@ from typing import TypeVar
 
 from playwright.async_api import Browser, FilePayload, Locator, Page, Request, expect
 
+from shared.kernel.actor import TOKEN_ROLES
 from tests.support.topologies import Suite
 
 TIMEOUT_MS = 60_000
@@ -37,7 +38,7 @@ class Visitor:
     async def become(self, hint: str) -> None:
         """Continue in the window of a person of the demonstration, or without signing in (``public``)."""
         if hint not in self._windows:
-            is_officer = not hint.startswith(("member", "applicant", "public"))
+            is_officer = hint.startswith(tuple(TOKEN_ROLES))
             width = self.officers_width if is_officer else self.members_width
             context = await self._browser.new_context(
                 java_script_enabled=False, locale="en", viewport={"width": width, "height": 844}
@@ -124,7 +125,7 @@ class Visitor:
         button = main.get_by_role("button", name=name).first
         if not await button.count():
             async with self.page.expect_navigation():
-                await main.get_by_role("link", name=name).first.click(timeout=5_000)
+                await main.get_by_role("link", name=name).first.click()
             button = main.locator("button.main")
         form = button.locator("xpath=ancestor::form")
         for field, value in fields.items():

@@ -1,12 +1,16 @@
-"""The first members of an association: a list names their representatives, who sign in by e-mail and act."""
+"""The first hour of an association, led by its home page. A list names the representatives, who sign in by e-mail and act."""
 
 import csv
 import io
 
 import pytest
+from playwright.async_api import expect
 
 from deploy.embedded.member_list import invented_member_list
+from tests.e2e.pages.notices import A_CIRCULAR
 from tests.e2e.pages.test_sign_in_by_mail import A_WISH, Guest, guests
+from tests.e2e.pages.visitor import DESK, PHONE
+from tests.support.convention import an_import
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
 
@@ -31,14 +35,39 @@ async def release(they: Guest) -> None:
     await they.sees("Released by")
 
 
-@pytest.mark.timeout(300)
-async def test_whom_the_list_names_is_invited_by_email_and_acts(
-    postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
+async def take_step(they: Guest, who: str, step: str) -> None:
+    """Go to one of the first steps, or to a duty, from the home page."""
+    await they.become(who)
+    await they.page.locator("header a").first.click()
+    await they.sees(step)
+    await they.follow(step)
+
+
+async def set_up_the_office(they: Guest) -> None:
+    """The secretary names the association, imports its text, and sends the first circular."""
+    await take_step(they, "secretary", "Enter the name and the seal")
+    await they.do("Save the name", {"name_zh": "示例协会", "name_en": "Example Association"})
+    await take_step(they, "secretary", "Import the text")
+    text = an_import()
+    titles = {f"title.{language}": words for language, words in text["title"].items()}
+    await they.do("Import the published text", {**titles, "text": text["text"]})
+    await take_step(they, "secretary", "Send the first circular")
+    await they.do("Save the draft and look at it", A_CIRCULAR)
+    await they.do("Issue")
+    await they.open("/")
+    await expect(they.page.get_by_role("heading", name="First steps")).to_have_count(0)
+
+
+@pytest.mark.parametrize(
+    "widths", [(PHONE, DESK), pytest.param((DESK, PHONE), marks=pytest.mark.soak)]
+)
+async def test_an_office_follows_its_first_steps_and_whom_its_list_names_acts(
+    postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch, widths: tuple[int, int]
 ) -> None:
     async with guests(postgres, monkeypatch) as they:
+        they.members_width, they.officers_width = widths
         unit, file = naming("zhang@unit.example")
-        await they.become("registrar")
-        await they.open("/imports")
+        await take_step(they, "registrar", "Import the list of members")
         await they.page.locator('[name="dry_run"]').check()
         await they.attach("Import a list", "members.csv", "text/csv", file)
         await they.sees("zhang@unit.example")
@@ -57,7 +86,10 @@ async def test_whom_the_list_names_is_invited_by_email_and_acts(
         assert f"you can act for {unit} in all matters" in text
         assert they.url in text
 
-        await they.become("zhang")
+        await set_up_the_office(they)
+        await take_step(they, "zhang", str(A_CIRCULAR["title.zh"]))
+        await they.sees("Example Association")
+        await they.do("Acknowledge")
         await they.open("/mandates")
         await they.sees(unit)
         await they.open("/petitions")
