@@ -7,9 +7,8 @@ from email.utils import formatdate, make_msgid, parseaddr
 from typing import Any
 from urllib.parse import urlsplit
 
-from services.notifications.domain.association import Association
-from services.notifications.domain.letter import ANY_SERVER, Sender, from_header, signed
 from services.notifications.settings import NotificationsSettings
+from shared.kernel.association import ANY_SERVER, Association, Sender, from_header, signed
 from shared.kernel.codes import in_groups
 from shared.mail import MailConnection
 from shared.settings import SuiteSettings, mail_server

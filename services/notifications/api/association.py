@@ -7,7 +7,7 @@ from pydantic import Field
 
 from services.notifications.api.circular_documents import MOST_BYTES
 from services.notifications.api.desk import CurrentDesk
-from services.notifications.domain.association import Association, media_type_of
+from services.notifications.domain.association import media_type_of
 from services.notifications.store import association as store
 from services.notifications.usecases import association as usecases
 from shared.http.access import PUBLIC_ACCESS, role
@@ -17,6 +17,7 @@ from shared.http.route import WorkRoute
 from shared.http.strict import Body, Line, Moment
 from shared.http.views import URL, View, sent, shown
 from shared.kernel.actor import Role
+from shared.kernel.association import Association
 
 SECRETARY = role(Role.SECRETARY)
 FOR_EVER = "public, max-age=31536000, immutable"

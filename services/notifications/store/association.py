@@ -5,10 +5,10 @@ from datetime import datetime
 
 from sqlalchemy import BigInteger, Column, Identity, LargeBinary, String, Table, Text
 
-from services.notifications.domain.association import Association
 from services.notifications.store.tables import metadata
 from shared.db.base import Instant
 from shared.db.work import Reading, Work
+from shared.kernel.association import Association
 from shared.kernel.errors import NotFound
 
 association = Table(

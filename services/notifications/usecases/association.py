@@ -3,9 +3,10 @@
 from dataclasses import replace
 from hashlib import sha256
 
-from services.notifications.domain.association import Association, check_seal
+from services.notifications.domain.association import check_seal
 from services.notifications.store import association as store
 from shared.db.work import Work
+from shared.kernel.association import Association
 
 
 async def change(work: Work, seal: bytes | None = None, **fields: str | None) -> Association:

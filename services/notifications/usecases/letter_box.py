@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 
 from services.notifications.domain.attempt import Answer, AttemptOutcome, pause_after
 from services.notifications.domain.coverage import AFTER_EXIT, scope_for
-from services.notifications.domain.letter import MailingList, Sender, addressed, email_about, letter
+from services.notifications.domain.letter import MailingList, addressed, email_about, letter
 from services.notifications.outbound.mail import Mailer
 from services.notifications.sealing import Keyring
 from services.notifications.store import letters, officer_emails
@@ -23,6 +23,7 @@ from shared.contracts.notifications import ApplicantUnreachable, RepresentativeU
 from shared.db.mandates import represented
 from shared.db.work import Database, Work
 from shared.kernel.actor import Scope
+from shared.kernel.association import Sender
 
 DAY = timedelta(days=1)
 OF_APPLICATIONS = "/v1/applications/"

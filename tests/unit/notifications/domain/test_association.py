@@ -6,9 +6,10 @@ from email.message import EmailMessage
 
 import pytest
 
-from services.notifications.domain.association import Association, check_seal, media_type_of
+from services.notifications.domain.association import check_seal, media_type_of
 from services.notifications.domain.errors import SealRefused
-from services.notifications.domain.letter import Sender, from_header, letter
+from services.notifications.domain.letter import letter
+from shared.kernel.association import Association, Sender, from_header
 
 MAILBOX = "Office <office@x.example>"
 PNG = b"\x89PNG\r\n\x1a\n...IEND\xaeB`\x82"

@@ -9,8 +9,9 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from services.notifications.domain.letter import MailingList, Sender, addressed, email_about
+from services.notifications.domain.letter import MailingList, addressed, email_about
 from services.notifications.domain.notice import Notice, NoticeCategory, Wording
+from shared.kernel.association import Sender
 from tests.unit.notifications.domain.examples import draft, issue
 
 ZONE = ZoneInfo("Asia/Shanghai")
