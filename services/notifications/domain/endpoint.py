@@ -212,7 +212,7 @@ class Endpoint:
     def confirm(self, code: str, now: datetime) -> None:
         """Activate a robot, because its owner has read the challenge in the group. Raises GroupCodeWrong."""
         self._lifecycle.after(self.status, EndpointAction.CONFIRMATION)
-        if normalised(code) != self.challenge:
+        if self.challenge is None or normalised(code) != normalised(self.challenge):
             raise GroupCodeWrong(pointers=["/group_code"])
         self._activate(EndpointAction.CONFIRMATION, now)
 
