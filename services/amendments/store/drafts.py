@@ -69,7 +69,7 @@ async def proposed_annexes(reading: Reading) -> list[str]:
     rows = await reading.rows(
         """
         SELECT annex FROM proposals, unnest(touched) AS annex
-        WHERE due_at IS NOT NULL AND annex ~ '^anx_[^_]+$'
+        WHERE (due_at IS NOT NULL OR status = 'adopted') AND annex ~ '^anx_[^_]+$'
         """
     )
     return [row.annex for row in rows]

@@ -44,6 +44,12 @@ SUPPORTERS = (
 )
 """SQL: the number of units that support a proposal. A unit that has left since then does not count, even if it returned."""
 
+IS_UNFINISHED = or_(
+    proposals.c.due_at.is_not(None),
+    proposals.c.status == literal(ProposalStatus.ADOPTED, proposals.c.status.type),
+)
+"""SQL: a proposal can still change the convention. A late promulgation has no ``due_at``, but is possible."""
+
 _ONE = select(proposals).where(proposals.c.id == bindparam("id"))
 _LOCK = _ONE.with_for_update()
 _DUE = select(proposals.c.id).where(proposals.c.due_at <= NOW).order_by(proposals.c.due_at)
@@ -68,7 +74,7 @@ _REACHABLE = (
 )
 _CHANGED_SINCE = select(versions.c.changed).where(versions.c.number > bindparam("version"))
 _ANNEX_PROPOSED = select(proposals.c.id).where(
-    proposals.c.due_at.is_not(None),
+    IS_UNFINISHED,
     proposals.c.touched.bool_op("&&")(bindparam("ids", type_=ARRAY(String(80)))),
 )
 _PERIOD = select(roster_periods.c.period_id).where(

@@ -20,7 +20,14 @@ from sqlalchemy import (
 )
 
 from services.amendments.domain.lifecycle import ProposalStatus
-from services.amendments.store.proposals import IS_RUNNING, MEMBERS, SUPPORTERS, TOOK_PART, VOTED
+from services.amendments.store.proposals import (
+    IS_RUNNING,
+    IS_UNFINISHED,
+    MEMBERS,
+    SUPPORTERS,
+    TOOK_PART,
+    VOTED,
+)
 from services.amendments.store.tables import electors, proposals, supports, votes
 from shared.db.roster import roster_particulars, roster_periods
 from shared.db.statements import NOW, TODAY
@@ -111,12 +118,11 @@ def proposals_shown(
     if open_to_me:
         statement = statement.where(_OPEN_TO_ME)
     if has_term:
-        is_adopted = _is(ProposalStatus.ADOPTED)
-        statement = statement.where(or_(proposals.c.due_at.is_not(None), is_adopted))
+        statement = statement.where(IS_UNFINISHED)
     if colliding:
         touched = bindparam("touched", type_=ARRAY(String(80)))
         statement = statement.where(
-            proposals.c.due_at.is_not(None),
+            IS_UNFINISHED,
             proposals.c.id != bindparam("id"),
             proposals.c.touched.bool_op("&&")(touched),
         )
