@@ -4,9 +4,12 @@ from datetime import date
 
 from services.cases.domain.acts import Acceptance, Extension, Offer, OfferRefusal
 from services.cases.domain.errors import ActsForBothSides, OfferNotOpen
-from services.cases.domain.lifecycle import Action, Capacity
+from services.cases.domain.lifecycle import DISPUTE, Action, Capacity
 from services.cases.domain.matter import Entry, Matter
 from shared.kernel.actor import Subject
+
+PASSES_TURN = tuple(action for action, rule in DISPUTE.rules.items() if rule.by and rule.starts)
+"""After these acts it is the turn of the others: they start the term for an answer. An extension, for example, does not."""
 
 
 def open_offer(matter: Matter, number: int, unit: str | None) -> Entry[Offer]:

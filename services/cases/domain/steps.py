@@ -23,7 +23,7 @@ from services.cases.domain.lifecycle import (
 )
 from services.cases.domain.matter import Matter
 from services.cases.domain.rules import ASSIGNABLE, HEARING, RESPONSE, Act, check, unconfirmed
-from services.cases.domain.settlement import has_consented
+from services.cases.domain.settlement import PASSES_TURN, has_consented, result_of
 from shared.kernel.actor import Subject
 from shared.kernel.errors import Refusal
 
@@ -33,13 +33,17 @@ OFFICERS = (Capacity.INVESTIGATOR, Capacity.DECIDER, Capacity.REVIEWER)
 
 @dataclass(frozen=True, slots=True)
 class Steps:
-    """One caller before one matter. ``own``: the capacities that the caller has in it now."""
+    """One caller before one matter. ``own``: the capacities that the caller has in it now.
+
+    ``accused_in_file``: the caller has opened or served this case or one that was joined to it, and so cannot judge it.
+    """
 
     matter: Matter
     own: frozenset[Capacity]
     now: datetime
     subject: Subject
     member_id: str | None = None
+    accused_in_file: bool = False
 
     def possible(self) -> list[str]:
         """The actions that have an object, and that no rule refuses whatever the caller writes."""
@@ -73,11 +77,13 @@ class Steps:
 
     def _tries_in_dispute(self, action: Action) -> Iterable[acts.Said]:
         matter = self.matter
-        offers = (offer.number for offer in matter.all(acts.Offer))
+        offers = {offer.number for offer in matter.all(acts.Offer)}
         match action:
             case A.ACCEPTANCE:
                 own = (e for e in matter.all(acts.Acceptance) if e.member_id == self.member_id)
-                return map(acts.Acceptance, set(offers) - {e.said.offer for e in own})
+                # If the last party that had to accept has left, a second acceptance settles the dispute.
+                waiting = {o.number for o in matter.all(acts.Offer) if result_of(matter, o) is None}
+                return map(acts.Acceptance, offers - (waiting & {e.said.offer for e in own}))
             case A.OFFER_REFUSAL:
                 return map(acts.OfferRefusal, offers)
             case A.MEDIATION_REFUSAL:
@@ -96,7 +102,7 @@ class Steps:
         )
         match action:
             case A.ASSIGNMENT:
-                free = (c for c in OFFICERS if c not in self.own and self._held() <= {c})
+                free = (c for c in OFFICERS if c not in self.own and self._can_be(c))
                 tries = (acts.Assignment(capacity, no_conflict=True) for capacity in free)
             case A.CHALLENGE:
                 tries = map(acts.Challenge, OFFICERS)
@@ -120,7 +126,7 @@ class Steps:
         """The actions that advance this kind of matter, the most urgent first, and whether each is due."""
         matter, procedure = self.matter, self.matter.procedure
         if procedure is DISPUTE:
-            authors = [e.member_id or e.subject for e in matter.entries if e.subject]
+            authors = [e.member_id or e.subject for e in matter.entries if e.action in PASSES_TURN]
             has_turn = authors[-1:] != [self.member_id or self.subject]
             yield A.ASSIGNMENT, True
             yield A.ACCEPTANCE, True
@@ -147,8 +153,12 @@ class Steps:
     def _can_fill_vacancy(self) -> bool:
         """True if the case lacks the officer of its present stage, and the caller can be that officer."""
         needed = ASSIGNABLE.get(self.matter.status, ())[-1:]
-        vacant = (c for c in needed if not self.matter.holders_of(c) and self._held() <= {c})
+        vacant = (c for c in needed if not self.matter.holders_of(c) and self._can_be(c))
         return self._passes(A.ASSIGNMENT, (acts.Assignment(c, no_conflict=True) for c in vacant))
+
+    def _can_be(self, capacity: Capacity) -> bool:
+        is_barred = self.accused_in_file and capacity is not Capacity.INVESTIGATOR
+        return self._held() <= {capacity} and not is_barred
 
     def _wants_mediation(self) -> bool:
         return any(has_consented(self.matter, p) for p in self.matter.holders_of(Capacity.PARTY))
