@@ -14,7 +14,7 @@ from deploy.portal.reading import read
 MOST_UNITS = 10
 """The home page reads the agendas of so many members of one person, and says how many it leaves out."""
 
-_MINE = "mine=true&days=366&limit=20"
+_MINE = "mine=true&overdue=true&days=366&limit=20"
 AGENDAS = {
     "cases": f"member case_officer mediator: cases-agenda?{_MINE}",
     "ballots": f"member secretary: amendments-agenda?{_MINE}",
@@ -43,7 +43,7 @@ LISTS = {
     "endings": "registrar: endings?limit=200&cursor=*",
     "receivers": "operator: receivers?failing=true&limit=1",
     "sealed": "authority: oversight-reports?answered=false",
-    "supervised": "authority: cases-agenda?days=1&limit=20",
+    "supervised": "authority: cases-agenda?overdue=true&days=1&limit=20",
 }
 
 _OF_CASES = f"{IN_CASES}: cases-agenda"
@@ -89,7 +89,9 @@ async def read_next(api: Api, item: Item | None) -> list[Duty]:
     if item.get("object") == "report" and item.get("case_id") and api.visitor.roles:
         path = f"violation-cases/{item['case_id']}"
     agenda = AGENDA_OF.get(path.partition("/")[0])
-    found = await _read(api, {"due": f"{agenda}?days=366&about={path}"} if agenda else {})
+    found = await _read(
+        api, {"due": f"{agenda}?overdue=true&days=366&about={path}"} if agenda else {}
+    )
     steps = [of_agenda(due) for due in _listed(found.get("due"))] or list(of_status(item))
     details = item.get("details") or {}
     endings = details.get("announced_endings", ())

@@ -47,6 +47,12 @@ About = Annotated[
         description="Only what concerns one object: its path below `/v1`, such as `disputes/dsp_…`.",
     ),
 ]
+Overdue = Annotated[
+    bool,
+    Query(
+        description="Also the duties that stay after their term until they are done. See `then`."
+    ),
+]
 
 
 class OpenCalendar(Body):
@@ -71,7 +77,7 @@ class DueOut(BasisOut):
         str | None,
         Field(
             description="What the service does then. Null: only the chance to act is over. "
-            "`waiting`, `second_officer`: nothing; the item stays until it is done, also after its last day."
+            "`waiting`, `second_officer` (only with `overdue=true`): nothing; the item stays until it is done, also after its last day."
         ),
     ]
     reminders: list[datetime]
@@ -137,10 +143,11 @@ def agenda_router(service: str, allowed: Access, coming: Coming) -> APIRouter:
         limit: Limit = DEFAULT_LIMIT,
         after: After = None,
         about: About = None,
+        overdue: Overdue = False,
     ) -> AgendaOut:
         """What happens in the next days if nobody acts, as far as you can see it."""
         until = await _end_of_day(reading, days)
-        span = Span(until, limit, after or LONG_AGO, mine, about)
+        span = Span(until, limit, after or LONG_AGO, mine, about, overdue)
         return _agenda(span, await coming(reading, actor, span), public_url, reading)
 
     _add_calendar(router, service, allowed, coming)

@@ -41,7 +41,8 @@ class Span:
     """The part of an agenda that somebody asks for: what ends after ``after``, and not later than ``until``.
 
     ``mine``: only what binds the reader. ``limit``: the first so many are enough. Those that end together stay together.
-    ``about``: only what concerns the object with this path.
+    ``about``: only what concerns the object with this path. ``overdue``: also the duties that stay after their term, with
+    ``WAITING``. They come first and can stay for ever, so they would push the running terms off the first page of other readers.
     """
 
     until: datetime
@@ -49,6 +50,7 @@ class Span:
     after: datetime = LONG_AGO
     mine: bool = False
     about: str | None = None
+    overdue: bool = False
 
     def first_of(self, found: Iterable[Due]) -> tuple[list[Due], datetime]:
         """What is asked for, the next first, and the instant until which this is complete."""

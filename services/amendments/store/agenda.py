@@ -12,13 +12,16 @@ from shared.kernel.agenda import WAITING, Due, Span
 from shared.kernel.rulebook import Rulebook
 
 
-async def coming(reading: Reading, actor: Actor, _span: Span) -> list[Due]:
+async def coming(reading: Reading, actor: Actor, span: Span) -> list[Due]:
     """The stages of all proposals. There are never many. A notice term is followed by the voting period."""
     decided = actor.member_id is None and not actor.roles
     rows = await reading.rows(proposals_shown(decided=decided, has_term=True), **caller(actor))
     found, rulebooks = [], dict[int, Rulebook]()
     for row in rows:
         proposal = from_row(Proposal, row)
+        if proposal.due_at is None and not span.overdue:  # its promulgation is late
+            continue
+        late = WAITING if span.overdue else None
         version = proposal.rule.basis.rulebook_version
         if version not in rulebooks:
             rulebooks[version] = await get_rulebook(reading, version)
@@ -33,7 +36,7 @@ async def coming(reading: Reading, actor: Actor, _span: Span) -> list[Due]:
                 ends_at=ahead.ends_at,
                 binds=(ahead.stage.binds,) if ahead.stage.binds else (),
                 is_mine=ahead.binds(actor, is_open_to_it=row.open_to_me),
-                then=ahead.stage.then or (WAITING if ahead.ends_at <= row.now else None),
+                then=ahead.stage.then or (late if ahead.ends_at <= row.now else None),
                 reminders=ahead.reminders,
                 withheld=withheld if ahead.has_begun else {},
                 waits_for=None if ahead.has_begun else "opening",

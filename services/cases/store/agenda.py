@@ -33,6 +33,7 @@ from services.cases.domain.lifecycle import (
 )
 from services.cases.domain.matter import Deadline
 from services.cases.domain.mornings import OpenWork
+from services.cases.domain.settlement import PASSES_TURN
 from services.cases.domain.terms import reminders_of
 from services.cases.store.members import MUST_ANSWER
 from services.cases.store.queries import (
@@ -85,9 +86,20 @@ _ANSWERED_LATE = (
     )
     .correlate(deadlines)
 )
+_MAY_ACCEPT_AGAIN = and_(
+    docket_entries.c.action == Action.ACCEPTANCE,
+    exists()
+    .where(
+        participants.c.matter_id == docket_entries.c.matter_id,
+        participants.c.until >= docket_entries.c.entered_at,
+    )
+    .correlate(docket_entries),
+)
+"""SQL: a party has left since this acceptance. It can be the one for which the offer waited."""
+
 _LAST_UNIT = (
-    select(docket_entries.c.member_id)
-    .where(docket_entries.c.matter_id == matters.c.id, docket_entries.c.member_id.is_not(None))
+    select(case((~_MAY_ACCEPT_AGAIN, docket_entries.c.member_id)))
+    .where(docket_entries.c.matter_id == matters.c.id, docket_entries.c.action.in_(PASSES_TURN))
     .order_by(docket_entries.c.number.desc())
     .limit(1)
     .scalar_subquery()
@@ -149,9 +161,9 @@ async def is_told(work: Work, morning: str) -> bool:
 
 @cache
 def _running(
-    sight: CallerTraits, *, is_taken: bool = False, mine: bool = False, of_one: bool = False
+    sight: CallerTraits, *, mine: bool, overdue: bool, is_taken: bool = False, of_one: bool = False
 ) -> Select[Any]:
-    """Select the deadlines of the matters that the caller can see, the next first: those that run, and those still owed.
+    """Select the deadlines of the matters that the caller can see, the next first. ``overdue``: also those that do not run, but are owed.
 
     ``is_taken``: only of those that it has taken on. ``mine``: only those that bind it. ``of_one``: only of the matter ``about``.
     """
@@ -160,7 +172,7 @@ def _running(
         select(*deadlines.c["matter_id", "rule"])
         .join(matters, matters.c.id == deadlines.c.matter_id)
         .where(
-            or_(IS_RUNNING, _is_owed(sight)),
+            or_(IS_RUNNING, _is_owed(sight)) if overdue else IS_RUNNING,
             deadlines.c.ends_at > bindparam("after", type_=Instant),
             deadlines.c.ends_at <= bindparam("until", type_=Instant),
             visible_to(sight, of_any_kind=True),
@@ -225,13 +237,13 @@ async def coming(reading: Reading, actor: Actor, span: Span) -> list[Due]:
     sight = CallerTraits.of(actor)
     if actor.member_id is not None or actor.roles:
         asked |= {"about": span.about.rpartition("/")[2]} if span.about else {}
-        rows = await reading.rows(_running(sight, mine=span.mine, of_one=bool(span.about)), **asked)
-        return [_due(row, actor, reading) for row in rows]
+        wanted = _running(sight, mine=span.mine, overdue=span.overdue, of_one=bool(span.about))
+        return [_due(row, actor, reading) for row in await reading.rows(wanted, **asked)]
     found = list[Due]()
     for side in (CallerTraits(0), CallerTraits.ORGAN):
         sight = CallerTraits.CAN_BE_RECUSED | side
-        rows = await reading.rows(_running(sight, is_taken=True, mine=span.mine), **asked)
-        found += [_due(row, actor, reading) for row in rows]
+        wanted = _running(sight, mine=span.mine, overdue=span.overdue, is_taken=True)
+        found += [_due(row, actor, reading) for row in await reading.rows(wanted, **asked)]
     return found
 
 

@@ -78,7 +78,7 @@ async def coming(reading: Reading, actor: Actor, span: Span) -> list[Due]:
     who = {"is_registrar": actor.has(Role.REGISTRAR), "member_id": actor.member_id}
     asked = await reading.rows(_APPLICATIONS, **who, **party(actor))
     ends = await reading.rows(_ENDINGS, **who, until=span.until)
-    found = [*_applications(asked, actor, reading), *_endings(ends, actor, rulebook)]
+    found = [*_applications(asked, actor, reading, span), *_endings(ends, actor, rulebook)]
     if span.mine:  # the rest binds nobody
         return found
     found += _particulars(await reading.rows(_PARTICULARS, **who), rulebook, reading)
@@ -87,7 +87,7 @@ async def coming(reading: Reading, actor: Actor, span: Span) -> list[Due]:
     return found
 
 
-def _applications(rows: Any, actor: Actor, reading: Reading) -> Iterator[Due]:
+def _applications(rows: Any, actor: Actor, reading: Reading, span: Span) -> Iterator[Due]:
     for row in rows:
         term = TERMS[row.status]
         is_review = row.status is ApplicationStatus.SUBMITTED
@@ -104,7 +104,7 @@ def _applications(rows: Any, actor: Actor, reading: Reading) -> Iterator[Due]:
             ends_at=ends_at,
             binds=term.binds,
             is_mine=is_registrar if is_review else is_bound,
-            then=WAITING if is_review and ends_at <= row.now else term.then,
+            then=WAITING if span.overdue and is_review and ends_at <= row.now else term.then,
             withheld={a: refusal for a, refusal in withheld.items() if a == term.action},
         )
 

@@ -56,7 +56,8 @@ async def coming(reading: Reading, actor: Actor, span: Span) -> list[Due]:
         )
         for row in rows
     )
-    return [due if today < due.ends_at else replace(due, then=WAITING) for due in found]
+    marked = (due if today < due.ends_at else replace(due, then=WAITING) for due in found)
+    return [due for due in marked if span.overdue or due.then != WAITING]
 
 
 def _ahead(

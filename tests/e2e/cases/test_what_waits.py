@@ -128,6 +128,11 @@ async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> No
             (line,) = await about(reader, decided)
             assert re.match("Publication: .* Overdue · was due on", line)
         assert re.match("Publish the amendment: 修改 Overdue", (await lines(secretary))[0])
+        # A program that does not ask for them finds the running terms on its first page.
+        (first,) = (await unit.api.get("/v1/cases-agenda?mine=true&limit=1"))["items"]
+        assert first["rule"] == "dispute.answer_term"
+        assert (await unit.api.get("/v1/notifications-agenda"))["items"] == []
+        assert (await secretary.api.get("/v1/amendments-agenda"))["items"] == []
 
         await story.do(story.unit(B), unanswered, "response", text=TEXT)
         (notice,) = await unit.api.pages("/v1/inbox?unacknowledged=true")

@@ -36,7 +36,7 @@ async def told(office: CaseOffice, days: int, role: str = "case_officer") -> lis
 
 async def waiting(office: CaseOffice, officer: int) -> list[tuple[str, str]]:
     """What the home page of an officer shows."""
-    items = (await office.officer(officer).get("/v1/cases-agenda?mine=true"))["items"]
+    items = (await office.officer(officer).get("/v1/cases-agenda?mine=true&overdue=true"))["items"]
     return [(item["rule"].removeprefix("violation."), item["then"]) for item in items]
 
 
@@ -78,6 +78,7 @@ async def test_a_tip_has_a_last_day_and_stays_until_somebody_decides(office: Cas
     assert await told(office, 16) == [1, 8, 12, 15, 16]
     assert len(await told(office, 21)) == 3
     assert await waiting(office, 2) == [("screening_term", "waiting")] * 2
+    assert (await office.officer(2).get("/v1/cases-agenda"))["items"] == []  # only on request
     await office.officer(2).post(f"/v1/reports/{tip['id']}/refusal", SAID, headers=LATEST)
     assert await waiting(office, 2) == [("screening_term", "waiting")]
 

@@ -106,6 +106,42 @@ async def test_a_dispute_offers_to_answer_only_what_was_proposed(
     assert f">抓取数据 {short_id(id)}</a>" in await pages.open(B, "/v1/disputes")
 
 
+async def test_a_party_keeps_its_turn_until_it_has_done_what_the_dispute_waits_for(
+    office: CaseOffice,
+) -> None:
+    filed = {"parties": [office.units[B], office.units[C]], "text": "抓取数据"}
+    path = f"/v1/disputes/{(await office.unit(A).post('/v1/disputes', filed, expect=201))['id']}"
+
+    async def turn(place: int) -> tuple[str | None, str | None]:
+        (due,) = (await office.unit(place).get("/v1/cases-agenda"))["items"]
+        return (await steps(office.unit(place), path))[0], due["waits_for"]
+
+    (term,) = (await office.unit(B).get(path))["deadlines"]
+    until = date.fromisoformat(term["due_on"]) + timedelta(days=5)
+    later = {**SAID, "deadline": term["rule"], "until": str(until)}
+    await office.unit(B).post(f"{path}/extension", later)
+    assert [await turn(A), await turn(B)] == [(None, "other_party"), ("response", None)]
+
+    offer = {"offer": (await office.unit(A).post(f"{path}/offer", SAID))["version"]}
+    await office.unit(B).post(f"{path}/acceptance", offer)
+    assert await turn(B) == (None, "other_party")
+    await office.unit(C).post(f"{path}/withdrawal", SAID, headers=LATEST)
+    assert await turn(B) == ("acceptance", None)
+    assert (await office.unit(B).post(f"{path}/acceptance", offer))["status"] == "settled"
+
+
+async def test_who_served_a_joined_case_is_not_asked_to_decide(office: CaseOffice) -> None:
+    joined, case = await Case.opened(office), await Case.opened(office)
+    await joined.take(3, "investigator")
+    await joined.as_officer(3, "service")
+    await case.take(1, "investigator")
+    await case.as_officer(1, "service")
+    await joined.as_officer(3, "joining", {**SAID, "case_id": case.id})
+    await case.do(case.unit, "response", HEARD)
+    await case.as_officer(1, "findings", FINDINGS)
+    assert [(await steps(office.officer(n), case.path))[0] for n in (2, 3)] == ["assignment", None]
+
+
 async def test_a_second_refusal_leaves_no_objection_and_no_term_for_one(office: CaseOffice) -> None:
     conduct = {**CONDUCT, "citation": "第十三条"}
     told = {**SAID, "respondent": office.units[C], "allegations": [conduct]}

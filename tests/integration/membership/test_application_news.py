@@ -56,6 +56,9 @@ async def test_registrars_hear_once_that_a_review_is_late(office: Office) -> Non
     assert await stages(office) == ["submitted"]
     await office.advance(5 * DAY)
     assert await stages(office) == ["submitted", "overdue"]
+    for query, then in (("", None), ("?overdue=true", "waiting")):
+        agenda = await office.registrar.get(f"/v1/membership-agenda{query}")
+        assert [due["then"] for due in agenda["items"] if due["is_mine"]] == [then]
 
 
 async def test_applications_for_one_company_name_each_other(office: Office) -> None:
