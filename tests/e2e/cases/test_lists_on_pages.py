@@ -79,6 +79,8 @@ async def test_the_search_finds_a_unit_that_has_left(suite: Suite) -> None:
         unit = await public.api.get(f"/v1{path}")
         search = f"/members?q={unit['identifier']}"
         assert "that has left" not in await public.text(search)
+        nobody = await public.text("/members?status=ceased")
+        assert re.match("Former members .* Nobody has left", nobody)
         await story.unit(0).post(f"/v1{path}/withdrawal", {})
         await story.days(1)
         page = await public.html(search)
