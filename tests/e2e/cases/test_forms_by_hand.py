@@ -103,6 +103,7 @@ async def test_a_lawyer_applies_twice_for_a_company_without_an_english_name(suit
     filed = await lawyer.api.get(f"/v1{page}")
     assert filed["legal_representative_subject"]["sub"] == "boss"
     assert filed["particulars"]["legal_name_en"] == "北京第2新成员有限公司"
+    assert not re.search("英文名称|无法联系|审核逾期", await lawyer.text(page, "zh"))
     await registrar.api.act(filed, "returning", {"missing": ["营业执照"]})
     form = await lawyer.html(f"{page}?do=resubmission")
     assert "<li>营业执照</li>" in form
