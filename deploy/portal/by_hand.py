@@ -7,6 +7,7 @@ from typing import Any
 from starlette.datastructures import FormData
 
 from deploy.portal.pages import BY_HAND
+from shared.kernel.mail import is_mail_address
 
 NO_CITATION = "–"
 """The API wants the infringed rule in words, too. Reporters choose it, or leave this to the case officer."""
@@ -42,6 +43,15 @@ def unanswered(call: str, form: FormData) -> Iterator[tuple[str, str]]:
         yield f"{ACCOUNT}.sub", "refused.no_account"
     if not form.get("accepts_rules"):
         yield "accepts_rules", "refused.rules_not_accepted"
+
+
+def without_address(call: str, form: FormData) -> Iterator[tuple[str, str]]:
+    """The same where people sign in by e-mail: the accounts in an application with which nobody could ever sign."""
+    if call.startswith("POST applications"):
+        for name in completed(call, form):
+            text = _text(form, name) if name.endswith(".sub") else ""
+            if text and not is_mail_address(text):
+                yield name, "refused.no_address"
 
 
 def as_answered(item: Mapping[str, Any], sub: str) -> dict[str, str]:

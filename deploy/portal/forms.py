@@ -17,7 +17,7 @@ from zoneinfo import ZoneInfo
 from starlette.datastructures import FormData, UploadFile
 
 from deploy.portal.api import Answer, Api, Refused
-from deploy.portal.by_hand import completed, unanswered
+from deploy.portal.by_hand import completed, unanswered, without_address
 from deploy.portal.schema import YES_OR_NO, Calls, Field
 from deploy.portal.words import Words
 from shared.kernel.names import comparable, without_unseen
@@ -53,10 +53,11 @@ class Forms:
     """Sends a form as one visitor. ``zone``: times in forms are in this time zone.
 
     If the form is refused, its page shows ``questions``, by the text that was typed, and ``uploaded``: the documents of each
-    field. ``call``: the operation of the latest form.
+    field. ``call``: the operation of the latest form. ``by_mail``: True if people sign in by e-mail.
     """
 
-    def __init__(self, api: Api, calls: Calls, zone: ZoneInfo) -> None:
+    def __init__(self, api: Api, calls: Calls, zone: ZoneInfo, *, by_mail: bool = False) -> None:
+        self._by_mail = by_mail
         self.api = api
         self._calls = calls
         self._zone = zone
@@ -95,7 +96,9 @@ class Forms:
         """Send the call that a form describes. Raises Refused."""
         request = await self.prepare(form)
         words = Words(self.api.language, self._zone)
-        if wrong := dict(unanswered(self.call, form)):
+        wrong = dict(without_address(self.call, form)) if self._by_mail else {}
+        wrong.update(unanswered(self.call, form))
+        if wrong:
             errors = [{"pointer": at, "message": words.plain(key)} for at, key in wrong.items()]
             raise Refused(422, {"errors": errors})
         if self._is_in_doubt:

@@ -109,6 +109,7 @@ async def test_a_lawyer_applies_twice_for_a_company_without_an_english_name(suit
     assert "<li>营业执照</li>" in form
     assert 'name="is_legal_representative" value="false" required checked' in form
     assert 'value="boss"' in form
+    assert "They must have an account" in form
     assert 'name="particulars.legal_name_en" type="text" value=""' in form
     assert 'name="identifier"' not in form
 

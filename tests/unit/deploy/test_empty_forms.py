@@ -7,7 +7,8 @@ import httpx
 import pytest
 from starlette.datastructures import FormData
 
-from deploy.portal.api import Api, Visitor
+from deploy.portal.api import Api, Refused, Visitor
+from deploy.portal.by_hand import without_address
 from deploy.portal.filling import mistakes_in
 from deploy.portal.forms import Forms
 from deploy.portal.schema import Calls
@@ -46,3 +47,22 @@ async def test_every_empty_form_has_a_body_if_the_api_needs_one(
 )
 def test_no_mistake_is_dropped(place: dict[str, str], field: str) -> None:
     assert mistakes_in({"errors": [{**place, "message": "必填"}]}) == {field: "必填"}
+
+
+@pytest.mark.parametrize(
+    ("call", "field"),
+    [
+        ("POST applications", "legal_representative_subject.sub"),
+        ("POST applications/app_1/mandate", "subject.sub"),
+    ],
+)
+async def test_a_name_is_no_account_where_people_sign_in_by_mail(
+    documents: list[dict[str, Any]], call: str, field: str
+) -> None:
+    answers = {"act": call, "is_legal_representative": "false", "accepts_rules": "true"}
+    async with httpx.AsyncClient() as http:
+        forms = Forms(Api(http, Visitor(), "en"), Calls(documents), ZONE, by_mail=True)
+        with pytest.raises(Refused) as refused:
+            await forms.send(FormData({**answers, field: "王青"}))
+    assert [error["pointer"] for error in refused.value.problem["errors"]] == [field]
+    assert not list(without_address(call, FormData({**answers, field: "Wang@unit.example"})))
