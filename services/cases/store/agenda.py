@@ -104,6 +104,24 @@ _LAST_UNIT = (
     .limit(1)
     .scalar_subquery()
 )
+"""SQL: the unit that has acted last. None if the mediator has turned to the parties since."""
+
+_later = docket_entries.alias("later")
+_AGREED = func.array(
+    select(docket_entries.c.member_id)
+    .where(
+        docket_entries.c.matter_id == matters.c.id,
+        docket_entries.c.action == Action.ACCEPTANCE,
+        ~_MAY_ACCEPT_AGAIN,
+        ~exists().where(
+            _later.c.matter_id == docket_entries.c.matter_id,
+            _later.c.number > docket_entries.c.number,
+            _later.c.action.in_((Action.OFFER, Action.OFFER_REFUSAL, Action.PARTIAL_SETTLEMENT)),
+        ),
+    )
+    .scalar_subquery()
+)
+"""SQL: the units that have accepted an offer, and still wait for the answers of the others."""
 
 
 def _has(capacity: Capacity) -> ColumnElement[bool]:
@@ -111,7 +129,8 @@ def _has(capacity: Capacity) -> ColumnElement[bool]:
 
 
 _TURNS = (
-    case((deadlines.c.rule == "dispute.answer_term", _LAST_UNIT)).label("acted_last"),
+    case((matters.c.id.startswith(DISPUTE.prefix), _LAST_UNIT)).label("acted_last"),
+    case((matters.c.id.startswith(DISPUTE.prefix), _AGREED)).label("agreed"),
     and_(deadlines.c.rule == "dispute.mediation_term", _has(Capacity.MEDIATOR_POOL)).label(
         "lacks_mediator"
     ),
@@ -272,4 +291,4 @@ def _waits_for(row: Any, actor: Actor) -> str | None:
         return None
     if row.lacks_mediator:
         return Capacity.MEDIATOR_POOL
-    return "other_party" if row.acted_last == actor.member_id else None
+    return "other_party" if actor.member_id in (row.acted_last, *(row.agreed or ())) else None

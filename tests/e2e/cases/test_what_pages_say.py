@@ -61,6 +61,9 @@ async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -
         assert "投票中" in await she.text(page, "zh")
         for member in await she.api.pages("/v1/members"):
             await Reader.of_unit(suite, member["id"]).api.put(f"{path}/vote", {"choice": "for"})
+        unit = Reader.of_unit(suite, story.units[A])
+        said = await unit.done(page, f"PUT {page[1:]}/vote", choice="for")
+        assert "Next: Close of the ballot" in said
         voter = Reader(suite, f"dev:{story.units[A]}", Role.BALLOT_OFFICER)
         assert withheld(await voter.api.get(path)) == {"extension": "voter_extends"}
         async with association(suite, 1) as later:
@@ -74,7 +77,6 @@ async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -
             assert "Not for you" not in await other.text(place)
         assert "可以办理的人：未提议、未附议的秘书。" in await she.text(page, "zh")
         assert "then it is late, but still possible" in await other.text("/")
-        unit = Reader.of_unit(suite, story.units[A])
         (link,) = re.findall('href="([^"]+receipt.json)"', await unit.html(page))
         assert verify.run(await unit.file(f"{path}/record"), [await unit.file(link)])[0]
         await other.api.post(f"{path}/promulgation", {})

@@ -165,6 +165,14 @@ async def test_a_party_reads_whose_turn_it_is_and_has_a_duty_only_in_its_own(sui
         await story.do(story.mediator(), dispute, "assignment", **NO_CONFLICT)
         assert len(await about(first, dispute)) == 1
 
+        await story.do(story.mediator(), dispute, "offer", text=TEXT)
+        offer = (await first.api.pages(f"{path_of(dispute)}/docket"))[-1]["number"]
+        said = await first.done(page, f"POST {page[1:]}/acceptance", offer=offer)
+        assert "Next: Mediation · Who: the other side" in said
+        assert [len(await about(party, dispute)) for party in (first, second)] == [0, 1]
+        await story.do(story.unit(B), dispute, "response", text=TEXT)
+        assert await about(first, dispute) == []
+
         said = await first.done("/petitions", "POST petitions", title="建议", text=TEXT)
         assert "Status now: submitted. Next: Answer a member · Who: a secretary" in said
 
