@@ -23,6 +23,7 @@ WAITS: Mapping[tuple[str, str], tuple[str, str]] = {
     ("founding", "valid"): ("founding.publication_term", "secretary"),
     ("petition", "submitted"): ("duty.petition", "secretary"),
     ("petition", "forwarded"): ("duty.petition", "secretary"),
+    ("report", "open"): ("duty.report", "case_officer"),
     ("report", "received"): ("violation.screening_term", "organ"),
 }
 """The statuses in which an object waits, also if no agenda says so: the words for the next step, and who takes it."""

@@ -39,6 +39,7 @@ LISTS = {
     "notices": f"member {OFFICERS}: inbox?unread=true&limit=30",
     "founding": "signed-in: founding",
     "submitted": "member guest: applications?status=submitted&limit=20",
+    "complaints": "guest: reports?limit=20",
     "claim_codes": "registrar: claim-codes?limit=100",
     "endings": "registrar: endings?limit=200&cursor=*",
     "receivers": "operator: receivers?failing=true&limit=1",
@@ -111,8 +112,8 @@ def _in_lists(found: Mapping[str, Any]) -> Iterator[Duty]:
         yield from (of_object(item, what) for item in _listed(found[name]))
         if found[name] and found[name]["next_cursor"]:
             yield Duty(call, MORE)
-    for application in _listed(found["submitted"]):
-        yield from of_status(application)
+    for own in (*_listed(found["submitted"]), *_listed(found["complaints"])):
+        yield from of_status(own)
     yield from (duty for duty in of_status(found["founding"] or {}) if duty.who == YOU)
     for batch in _listed(found["claim_codes"]):
         what = "duty.representatives" if batch["addresses"] else "duty.claim_codes"

@@ -137,6 +137,10 @@ async def test_a_customer_complains_from_the_page_of_a_member(suite: Suite, stor
     docket = await story.holder(Role.CASE_OFFICER).get(f"/v1{made_by(sent)}/docket")
     (alleged,) = docket["items"][0]["details"]["allegations"]
     assert (alleged["facts"], alleged["to_on"]) == ("多扣了费。", "2026-01-05")
+    assert "decides within 15 days" in await she.text(made_by(sent))
+    assert f'{made_by(sent)}">Handling of your complaint' in await she.html("/")
+    for place in (form, made_by(sent), "/reports"):
+        assert not re.findall(".{9}(?:举报|线索)", await she.text(place, "zh"))
 
 
 @pytest.mark.parametrize("member", ["mem_1", ".", "{x}", "../register"])
