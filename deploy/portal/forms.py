@@ -163,7 +163,8 @@ class Forms:
             return str(named[0]["id"])
         by_identifier = (str(u["id"]) for u in units if comparable(u["identifier"]) == whole)
         choice = form.get(f"{CHOICE}{text}")
-        listed = [*named, *(u for u in units if u not in named)][:MOST_UNITS]
+        own = self.api.visitor.member if self.call == "POST disputes" else None
+        listed = [*named, *(u for u in units if u not in named and u["id"] != own)][:MOST_UNITS]
         question = Question(listed, str(choice or next(by_identifier, "")))
         self.questions[text] = question
         if choice and any(unit["id"] == choice for unit in listed):

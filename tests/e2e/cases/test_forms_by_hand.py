@@ -159,6 +159,11 @@ async def test_a_first_dispute_has_three_questions_that_lead_to_each_other(
     assert re.findall(r"<small>(\d of \d)</small>", form) == ["1 of 3", "2 of 3", "3 of 3"]
     assert re.findall(r'href="#(question-\d)"', form) == re.findall(r'id="(question-[23])"', form)
     assert 'name="follows"' not in form
+    she = Reader.of_unit(suite, story.units[1])
+    asked = main_of(
+        await she.send("/disputes?do=new", "POST disputes", parties="公司", text="欠款")
+    )
+    assert [f'value="{unit}"' in asked for unit in story.units] == [True, False, True]
 
 
 async def test_a_circular_leaves_out_what_belongs_to_an_answer_that_was_changed(
