@@ -74,7 +74,10 @@ def steps_of(item: Mapping[str, Any], path: str, acts: Iterable[str]) -> Steps:
     if item.get("status") == "scheduled":
         forward = []  # it goes on by itself
     main = next((do for do, name in names.items() if name in forward), None)
-    rare = [do for do, name in names.items() if do != main and name in RARE.get(kind, "").split()]
+    folded = RARE.get(kind, "").split()
+    if "withdrawal" in names:
+        folded.append("support-retraction")  # the author of a proposal rather withdraws it
+    rare = [do for do, name in names.items() if do != main and name in folded]
     return Steps(main, [do for do in names if do != main and do not in rare], rare)
 
 

@@ -64,6 +64,7 @@ async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -
         unit = Reader.of_unit(suite, story.units[A])
         said = await unit.done(page, f"PUT {page[1:]}/vote", choice="for")
         assert "Next: Close of the ballot" in said
+        assert re.search("vote was counted</summary>[^/]+--receipt", await unit.html(page))
         voter = Reader(suite, f"dev:{story.units[A]}", Role.BALLOT_OFFICER)
         assert withheld(await voter.api.get(path)) == {"extension": "voter_extends"}
         async with association(suite, 1) as later:

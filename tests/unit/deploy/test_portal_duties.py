@@ -4,6 +4,7 @@ from typing import Any
 
 from deploy.portal.duties import MORE, WAITS, Duty, in_order, news_in, of_unit
 from deploy.portal.home import QUEUES
+from deploy.portal.steps import steps_of
 from deploy.portal.words import names
 
 FIRST, SECOND = {"member_id": "mem_1"}, {"member_id": "mem_2"}
@@ -60,3 +61,9 @@ def test_news_are_the_latest_notice_about_each_object_and_no_call_to_act() -> No
 def test_every_step_without_a_last_day_has_words() -> None:
     used = {what for what, _ in WAITS.values()} | {what for _, _, what in QUEUES.values()}
     assert used - names().keys() == set()
+
+
+def test_taking_back_support_is_folded_away_only_for_the_author() -> None:
+    back = "support-retraction"
+    assert steps_of({}, "proposals/prp_1", [back, "withdrawal"]).rare == [back]
+    assert steps_of({}, "proposals/prp_1", [back]).usual == [back]
