@@ -99,12 +99,15 @@ _MAY_ACCEPT_AGAIN = and_(
 
 _LAST_UNIT = (
     select(case((~_MAY_ACCEPT_AGAIN, docket_entries.c.member_id)))
-    .where(docket_entries.c.matter_id == matters.c.id, docket_entries.c.action.in_(PASSES_TURN))
+    .where(
+        docket_entries.c.matter_id == matters.c.id,
+        docket_entries.c.action.in_((*PASSES_TURN, Action.MEDIATION)),
+    )
     .order_by(docket_entries.c.number.desc())
     .limit(1)
     .scalar_subquery()
 )
-"""SQL: the unit that has acted last. None if the mediator has turned to the parties since."""
+"""SQL: the unit that has acted last. None if mediation has begun since, or the mediator has turned to the parties."""
 
 _later = docket_entries.alias("later")
 _AGREED = func.array(

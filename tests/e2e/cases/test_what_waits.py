@@ -163,7 +163,7 @@ async def test_a_party_reads_whose_turn_it_is_and_has_a_duty_only_in_its_own(sui
         assert "Next: Mediation · Who: a mediator (nobody has it yet) · by " in said
         assert await about(first, dispute) == await about(second, dispute) == []
         await story.do(story.mediator(), dispute, "assignment", **NO_CONFLICT)
-        assert len(await about(first, dispute)) == 1
+        assert [len(await about(party, dispute)) for party in (first, second)] == [1, 1]
 
         await story.do(story.mediator(), dispute, "offer", text=TEXT)
         offer = (await first.api.pages(f"{path_of(dispute)}/docket"))[-1]["number"]
