@@ -108,6 +108,11 @@ async def test_the_present_text_stands_in_the_fields_and_an_untouched_translatio
     assert (kept["id"], kept["changes"][0]["texts"]["en"]) == (draft["id"], present["texts"]["en"])
 
 
+async def test_the_key_enter_leaves_no_change_out(author: Reader) -> None:
+    html = await author.html(f"{NEW}&provision=art_3")
+    assert html.index("<button") == html.index("<button hidden>") < html.index("drop:changes.0")
+
+
 async def test_provisions_are_inserted_and_repealed_without_typing_an_id(author: Reader) -> None:
     form = await form_at(author, NEW)
     for pick, how in (
