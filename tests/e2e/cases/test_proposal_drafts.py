@@ -186,6 +186,16 @@ async def test_a_draft_is_submitted_once_and_as_it_was_seen(author: Reader) -> N
     await author.api.ask("DELETE", path, expect=409)
 
 
+async def test_a_corrected_mistake_does_not_erase_the_change_of_a_colleague(author: Reader) -> None:
+    path = changing(await drafted(author, "art_8", "第一稿。"))
+    form = await form_at(author, path)
+    await (await form_at(author, path)).save({"changes.0.texts.zh": "同事的。"})
+    for title, status in (("长" * 2000, 422), ("改正", 412), ("改正", 303)):
+        answer = await form.send({"title.zh": title})
+        assert answer.status_code == status
+        form = Form(author, path, main_of(answer))
+
+
 async def test_two_new_annexes_get_different_numbers(author: Reader) -> None:
     drafts = [await drafted(author, "annex", "分支行业的规则") for _ in "ab"]
     assert "your unit alone can be enough" in await author.text(page_of(drafts[0]))
