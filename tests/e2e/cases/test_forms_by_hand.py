@@ -143,6 +143,18 @@ async def test_a_customer_complains_from_the_page_of_a_member(suite: Suite, stor
         assert not re.findall(".{9}(?:举报|线索)", await she.text(place, "zh"))
 
 
+async def test_somebody_who_may_only_vote_for_a_unit_is_led_to_complain_in_person(
+    suite: Suite, story: Story
+) -> None:
+    mandate = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "dev:voter"}}
+    path = f"/v1/members/{story.units[0]}/representatives"
+    await story.unit(0).post(path, {**mandate, "scopes": ["vote"]}, expect=201)
+    async with browser(suite) as they:
+        refused = await they.get("/sign-in?login_hint=voter&to=/en/reports?do=new")
+        choice = link(main_of(refused), "Act for yourself or")
+        assert "Which member is it" in (await they.post(choice, data={"act_for": "none"})).text
+
+
 @pytest.mark.parametrize("member", ["mem_1", ".", "{x}", "../register"])
 async def test_a_link_with_an_unknown_member_leads_to_the_empty_form(
     suite: Suite, member: str
