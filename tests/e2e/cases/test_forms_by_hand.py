@@ -194,6 +194,7 @@ async def test_a_draft_that_somebody_else_has_changed_keeps_the_typed_text(suite
     edit = (f"{page}?do=draft", f"PUT {page[1:]}/draft")
     form = await she.html(edit[0])
     assert ">请自查。</textarea>" in form
+    assert re.search(r"If you leave it empty: \d+ days", form)
     assert 'name="audience.kind" value="all" required checked' in form
     etag = unescape(re.findall(r'name="etag" value="([^"]+)"', form)[0])
     made_by(await she.send(*edit, etag=etag, **A_CIRCULAR | {"body.zh": "别人的。"}))

@@ -162,7 +162,7 @@ TWINS = [unit("c", "同名公司", "One Ltd."), unit("d", "同名公司", "Other
 
 
 async def fill_in(
-    described: list[dict[str, Any]], **fields: Any
+    described: list[dict[str, Any]], at: str = "reports", **fields: Any
 ) -> tuple[httpx.Response, list[httpx.Request]]:
     """Send a form with the units A, B and TWINS on the register, which finds only parts of names.
 
@@ -195,8 +195,13 @@ async def fill_in(
         transport=httpx.ASGITransport(app), base_url="http://x", cookies={TOKEN: "a.b.c"}
     ) as visitor:
         data = {name: value for name, value in fields.items() if name not in files}
-        page = await visitor.post("/en/reports?do=new", data=data, files=files or None)
+        page = await visitor.post(f"/en/{at}?do=new", data=data, files=files or None)
     return page, sent
+
+
+async def test_the_form_of_a_circular_needs_no_rulebook(documents: list[dict[str, Any]]) -> None:
+    page, _ = await fill_in(documents, "circulars", act="POST circulars")
+    assert 'name="acknowledge_by"' in page.text
 
 
 def report_of(typed: str) -> dict[str, Any]:
