@@ -58,27 +58,34 @@ AGENDA_OF = {
 """The agenda that has the last days of an object, by the first part of its path."""
 
 
-async def read_work(api: Api, shown: Mapping[str, Any]) -> dict[str, Any]:
-    """What the home page shows to a visitor who has signed in. ``shown``: the results of its calls. Raises Refused."""
+async def read_work(api: Api, shown: Mapping[str, Any], missed: set[str]) -> dict[str, Any]:
+    """What the home page shows to a visitor who has signed in. Raises Refused.
+
+    ``shown``: the results of its calls. ``missed``: the calls without an answer. One service must not hide the duties in others.
+    """
     me = api.visitor
     found, own, progress = await asyncio.gather(
-        _read(api, LISTS), _read(api, AGENDAS), _read(api, first_steps.calls_for(shown))
+        _read(api, LISTS, missed),
+        _read(api, AGENDAS, missed),
+        _read(api, {} if missed else first_steps.calls_for(shown), missed),
     )
     units = {one["member_id"]: one for one in _listed(found["mandates"])}
     others = sorted((u for id, u in units.items() if id != me.member), key=_has_left)
     included = others[: MOST_UNITS - 1]
     theirs = await asyncio.gather(
-        *(_read(api.acting_for(unit["member_id"]), AGENDAS) for unit in included)
+        *(_read(api.acting_for(unit["member_id"]), AGENDAS, missed) for unit in included)
     )
     chosen = units.get(me.member) if others else None
     waiting = [*duties.of_unit(own.values(), chosen), *_in_lists(found), *_supervised(found)]
     for unit, agendas in zip(included, theirs, strict=True):
         waiting += duties.of_unit(agendas.values(), unit)
+    steps = [] if missed else first_steps.steps_for(me, units.get(me.member), {**shown, **progress})
     return {
         "duties": duties.in_order(waiting),
+        "is_incomplete": bool(missed),
         "units_left_out": len(others) - len(included),
         "news": duties.news_in(_listed(found["notices"])),
-        "steps": first_steps.steps_for(me, units.get(me.member), {**shown, **progress}),
+        "steps": steps,
     }
 
 
@@ -143,8 +150,10 @@ def _supervised(found: Mapping[str, Any]) -> Iterator[Duty]:
         yield Duty("agenda", MORE)
 
 
-async def _read(api: Api, calls: Mapping[str, str]) -> dict[str, Any]:
-    return await read(Page("/", "home", calls), api, {"query": ""})
+async def _read(
+    api: Api, calls: Mapping[str, str], missed: set[str] | None = None
+) -> dict[str, Any]:
+    return await read(Page("/", "home", calls), api, {"query": ""}, missed)
 
 
 def _listed(page: Item | None) -> list[Item]:

@@ -45,16 +45,21 @@ class _Path(string.Formatter):
         return quote(str(value), safe="")
 
 
-async def read(page: Page, api: Api, given: Mapping[str, Any]) -> dict[str, Any]:
+async def read(
+    page: Page, api: Api, given: Mapping[str, Any], missed: set[str] | None = None
+) -> dict[str, Any]:
     """The results of all calls of a page, those that need no other result at the same time. Raises Refused.
 
-    ``given``: the parts of its path, the parameters of its query, and the whole query as ``query``.
+    ``given``: the parts of its path, the parameters of its query, and the whole query as ``query``. ``missed``: if given, it
+    gets the calls that a service cannot answer now, and their result is None.
     """
     found: dict[str, Any] = {}
     waiting = dict(page.calls)
     while waiting:
         ready = {n: c for n, c in waiting.items() if not waiting.keys() & names_in(c)}
-        answers = await asyncio.gather(*(_ask(api, c, {**given, **found}) for c in ready.values()))
+        answers = await asyncio.gather(
+            *(_ask(api, c, {**given, **found}, missed) for c in ready.values())
+        )
         found |= zip(ready, answers, strict=True)
         waiting = {name: call for name, call in waiting.items() if name not in ready}
     return found
@@ -92,7 +97,9 @@ def names_in(call: str) -> set[str]:
     return {name.partition("[")[0] for name in fields}
 
 
-async def _ask(api: Api, call: str, values: Mapping[str, Any]) -> Any:
+async def _ask(
+    api: Api, call: str, values: Mapping[str, Any], missed: set[str] | None = None
+) -> Any:
     who, colon, path = call.rpartition(": ")
     if who and not api.visitor.is_one_of(who):
         return None
@@ -117,9 +124,11 @@ async def _ask(api: Api, call: str, values: Mapping[str, Any]) -> Any:
             answer.body["items"] += more.body["items"]
             cursor = more.body["next_cursor"]
     except Refused as refusal:
-        if colon and refusal.status in HIDDEN:
-            return None
-        raise
+        if missed is not None and refusal.status >= 429:
+            missed.add(call)
+        elif not (colon and refusal.status in HIDDEN):
+            raise
+        return None
     if answer.file is not None:
         return answer.file.text
     return {**answer.body, "etag": answer.etag} if isinstance(answer.body, dict) else answer.body

@@ -5,19 +5,22 @@ from collections.abc import AsyncIterator
 from html import unescape
 from typing import Any
 
+import httpx
 import pytest
 import pytest_asyncio
 from markupsafe import Markup
+from starlette.applications import Starlette
 
 from deploy.embedded.association import NO_CONFLICT, TEXT, finding
 from deploy.embedded.caller import path_of
+from deploy.portal.app import Portal
 from deploy.portal.home import MOST_UNITS
-from deploy.portal.sign_in import MEMBER
+from deploy.portal.sign_in import MEMBER, TOKEN, SignIn
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
 from tests.support.association import Story, association, with_convention
 from tests.support.eventually import eventually
-from tests.support.postgres import TestPostgres
+from tests.support.postgres import ZONE, TestPostgres
 from tests.support.reader import Reader, page_of
 from tests.support.topologies import Suite, embedded
 
@@ -205,3 +208,31 @@ async def test_a_person_sees_the_duties_of_all_units_and_acts_for_the_right_one(
         for place in range(C, MOST_UNITS + 1):
             await entrust(place)
         assert "This list leaves out 1 of the units" in await counsel.text("/")
+
+
+async def home_without(suite: Suite, unit: str, paths: str) -> str:
+    """The home page of a unit while the network does not reach the ``paths`` of the API."""
+
+    async def network(request: httpx.Request) -> httpx.Response:
+        if re.match(f"/v1/({paths})", request.url.path):
+            raise httpx.ConnectError("away")
+        return await suite.http.send(request)
+
+    api = httpx.AsyncClient(transport=httpx.MockTransport(network), base_url=suite.http.base_url)
+    sign_in = SignIn(api, api, provider="", client_id="", audience="", url="", roles_claim="roles")
+    pages = httpx.ASGITransport(Starlette(routes=Portal(api, list, ZONE, "", sign_in).routes()))
+    cookies = {TOKEN: suite.issuer.token(sub=f"dev:{unit}"), MEMBER: unit}
+    async with httpx.AsyncClient(transport=pages, base_url="http://x", cookies=cookies) as they:
+        return (await they.get("/en/")).raise_for_status().text
+
+
+async def test_a_service_that_is_away_hides_only_its_own_duties(suite: Suite) -> None:
+    await with_convention(suite)
+    async with association(suite, 2) as story:
+        dispute, unit = await story.dispute(A, B), story.units[B]
+        for paths in ("convention|rulebook|amendments", "register|member|mandates|applications"):
+            page = await home_without(suite, unit, paths)
+            assert short_id(dispute["id"]) in page
+            assert "may be incomplete" in page
+        assert "Nothing waits" not in await home_without(suite, unit, ".")
+        assert "may be incomplete" not in await Reader.of_unit(suite, unit).text("/")
