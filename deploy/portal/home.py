@@ -14,7 +14,10 @@ from deploy.portal.reading import read
 MOST_UNITS = 10
 """The home page reads the agendas of so many members of one person, and says how many it leaves out."""
 
-_MINE = "mine=true&overdue=true&days=366&limit=20"
+MOST_DUTIES = 20
+"""Of each agenda it shows so many overdue duties, and so many running ones."""
+
+_MINE = f"mine=true&days=366&limit={MOST_DUTIES}"
 AGENDAS = {
     "cases": f"member case_officer mediator: cases-agenda?{_MINE}",
     "ballots": f"member secretary: amendments-agenda?{_MINE}",
@@ -66,19 +69,19 @@ async def read_work(api: Api, shown: Mapping[str, Any], missed: set[str]) -> dic
     me = api.visitor
     found, own, progress = await asyncio.gather(
         _read(api, LISTS, missed),
-        _read(api, AGENDAS, missed),
+        _read_agendas(api, missed),
         _read(api, {} if missed else first_steps.calls_for(shown), missed),
     )
     units = {one["member_id"]: one for one in _listed(found["mandates"])}
     others = sorted((u for id, u in units.items() if id != me.member), key=_has_left)
     included = others[: MOST_UNITS - 1]
     theirs = await asyncio.gather(
-        *(_read(api.acting_for(unit["member_id"]), AGENDAS, missed) for unit in included)
+        *(_read_agendas(api.acting_for(unit["member_id"]), missed) for unit in included)
     )
     chosen = units.get(me.member) if others else None
-    waiting = [*duties.of_unit(own.values(), chosen), *_in_lists(found), *_supervised(found)]
+    waiting = [*duties.of_unit(own, chosen), *_in_lists(found), *_supervised(found)]
     for unit, agendas in zip(included, theirs, strict=True):
-        waiting += duties.of_unit(agendas.values(), unit)
+        waiting += duties.of_unit(agendas, unit)
     steps = [] if missed else first_steps.steps_for(me, units.get(me.member), {**shown, **progress})
     return {
         "duties": duties.in_order(waiting),
@@ -148,6 +151,13 @@ def _supervised(found: Mapping[str, Any]) -> Iterator[Duty]:
     yield from late
     if late and found["supervised"]["has_more"]:
         yield Duty("agenda", MORE)
+
+
+async def _read_agendas(api: Api, missed: set[str]) -> list[Item | None]:
+    """An agenda begins with what is overdue. A full one is read again without that, which must not crowd out what still runs."""
+    first = await _read(api, {n: f"{call}&overdue=true" for n, call in AGENDAS.items()}, missed)
+    full = {name: AGENDAS[name] for name, agenda in first.items() if agenda and agenda["has_more"]}
+    return [*first.values(), *(await _read(api, full, missed)).values()]
 
 
 async def _read(

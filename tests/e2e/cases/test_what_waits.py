@@ -14,7 +14,7 @@ from starlette.applications import Starlette
 from deploy.embedded.association import NO_CONFLICT, TEXT, finding
 from deploy.embedded.caller import path_of
 from deploy.portal.app import Portal
-from deploy.portal.home import MOST_UNITS
+from deploy.portal.home import MOST_DUTIES, MOST_UNITS
 from deploy.portal.sign_in import MEMBER, TOKEN, SignIn
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
@@ -145,6 +145,18 @@ async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> No
         assert await lines(unit) == [running]
         assert await about(officer, decided) == await about(authority, decided) == []
         assert await lines(secretary) == []
+
+
+async def test_many_missed_duties_do_not_crowd_out_a_running_one(suite: Suite) -> None:
+    await with_convention(suite)
+    async with association(suite, 1) as story:
+        for _ in range(MOST_DUTIES):
+            await issue_circular(story, kind="members", members=[story.units[A]])
+        await story.days(16)
+        await issue_circular(story, kind="members", members=[story.units[A]])
+        found = await lines(Reader.of_unit(suite, story.units[A]))
+        late = ["Overdue" in line for line in found if line.startswith("Acknowledgement")]
+        assert late == [True] * MOST_DUTIES + [False]
 
 
 async def test_a_party_reads_whose_turn_it_is_and_has_a_duty_only_in_its_own(suite: Suite) -> None:
