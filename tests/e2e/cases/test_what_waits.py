@@ -216,6 +216,18 @@ async def test_a_person_sees_the_duties_of_all_units_and_acts_for_the_right_one(
         assert switched.headers["location"] == f"/en{page_of(dispute)}"
         assert switched.cookies[MEMBER] == story.units[B]
 
+        assert unit["legal_name_en"] not in (await counsel.get("/en/log")).text
+        assert f'name="acting_for" value="{story.units[A]}"' in await counsel.html(
+            "/petitions?do=new"
+        )
+        as_other = Reader(suite, "counsel", member=story.units[B])
+        assert f"For <b>{unit['legal_name_en']}</b>" in (await as_other.get("/en/log")).text
+        petition = {"acting_for": story.units[A], "title": "建议", "text": TEXT}
+        kept = await as_other.send("/petitions", "POST petitions", **petition)
+        assert (kept.status_code, await as_other.api.pages("/v1/petitions")) == (409, [])
+        assert all(text in kept.text for text in (*petition.values(), "changed for whom you act"))
+        assert (await counsel.send("/petitions", "POST petitions", **petition)).status_code == 303
+
         assert "leaves out" not in await counsel.text("/")
         for place in range(C, MOST_UNITS + 1):
             await entrust(place)
