@@ -21,7 +21,7 @@ from shared.kernel.ids import short_id
 from tests.support.association import Story, association, with_convention
 from tests.support.eventually import eventually
 from tests.support.postgres import ZONE, TestPostgres
-from tests.support.reader import Reader, page_of
+from tests.support.reader import Reader, main_of, page_of
 from tests.support.topologies import Suite, embedded
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -55,6 +55,24 @@ async def issue_circular(story: Story, **audience: Any) -> None:
     await secretary.act(made, "issue")
 
 
+async def check_a_text(secretary: Reader) -> None:
+    """The result of a check leads back to the filled form, and to the import."""
+    text = '第一章 总则\n第一条 "甲" & <乙>。\n又一款。\n第二条 丙。'
+    page, fields = "/convention?do=imports", {"text": text, "title.zh": "公约", "dry_run": "true"}
+    result = main_of(await secretary.send(page, "POST convention/imports", **fields))
+    assert "Line 3: Art. 1</li>" in result
+    assert "<p>Chapter 1, Art. 1, Art. 2</p>" in result
+    onward, back = (
+        {name: unescape(value) for name, value in re.findall(r'name="(.*?)" value="([^"]*)"', form)}
+        for form in result.split("<form")[1:]
+    )
+    assert (onward["text"], "dry_run" in onward) == (text, False)
+    form = main_of(await secretary.send(page, **back))
+    assert f">{text}</textarea>" in unescape(form)
+    assert 'name="dry_run" value="true" checked' in form
+    assert "Done: Import" in (await secretary.send(page, **onward)).text
+
+
 async def test_an_association_and_its_members_are_led_through_their_first_steps(
     suite: Suite,
 ) -> None:
@@ -70,6 +88,7 @@ async def test_an_association_and_its_members_are_led_through_their_first_steps(
     assert await done(officer) == [False] * 5
     assert "Nothing waits" not in await officer.text("/")
     await follow_links(officer)
+    await check_a_text(officer)
     await with_convention(suite)
     async with association(suite, 1) as story:
         assert await done(officer) == [False, True, True, True, False]
