@@ -90,6 +90,8 @@ async def test_names_and_office_stand_on_every_page_at_once(suite: Suite) -> Non
     own = await Secretary(suite).submit("PUT association", None, **names, **office)
     assert 'href="/en/association"' in own.text
     assert 'value="示例路1号"' in main_of(own)
+    assert main_of(own).count("<form") == 1, "a second one would lose what is typed"
+    assert "Upload a seal" in main_of(own)
     for language, name in (("zh", "云川协会"), ("en", "A &amp; &lt;B&gt;")):
         head, _, rest = (await suite.http.get(f"/{language}/members")).text.partition("</header>")
         assert f" · {name}</title>" in head

@@ -26,9 +26,9 @@ async def name_the_association(they: Visitor) -> None:
     names = {"name_zh": "云川市互联网行业协会", "name_en": "Yunchuan Internet Association"}
     await they.do("Save the name", {**names, "icp_number": "京ICP备00000000号"})
     assert names["name_en"] in await they.page.title()
-    await they.attach("Use this picture", "seal.png", "image/png", picture())
+    await they.attach("Upload a seal", "seal.png", "image/png", picture())
     await they.do("Remove the seal")
-    await they.attach("Use this picture", "seal.png", "image/png", picture(120))
+    await they.attach("Upload a seal", "seal.png", "image/png", picture(120))
 
 
 async def send_a_circular(they: Visitor) -> None:
