@@ -55,7 +55,7 @@ def _of_association(found: Mapping[str, Any]) -> list[Step]:
     name = found["association"] or {}
     return [
         Step("step.name", "association", "secretary", any(map(name.get, ("name_zh", "name_en")))),
-        Step("step.members", "imports?do=new", "registrar", has_members),
+        Step("step.members", "imports", "registrar", has_members),
         Step("step.people", "claim-codes", "registrar", has_members and _any(found["represented"])),
         Step("step.text", "convention?do=imports", "secretary", _any(found["versions"])),
         Step("step.circular", "circulars?do=new", "secretary", _any(found["issued"])),

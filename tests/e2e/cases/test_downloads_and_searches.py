@@ -78,6 +78,9 @@ async def test_the_register_comes_back_with_a_change(
     changes = [(one["column"], one["new"]) for row in rows for one in row["changes"]]
     assert changes == [("contact_phone", "+86 10 1234 5678")]
     (job, *_) = (await registrar.api.get("/v1/imports"))["items"]
+    page = await registrar.text(page_of(job), language)
+    assert ("去导入" if language == "zh" else "Go on to the import") in page
+    assert f"{heading} {heading}" not in page
     assert not re.search("名册记录|do not change", " ".join(job["left_out"]))
     assert heading not in rows_of(await sheet_on(Reader(suite), "/members", language))[0]
 

@@ -71,7 +71,7 @@ async def test_an_office_follows_its_first_steps_and_whom_its_list_names_acts(
         await they.page.locator('[name="dry_run"]').check()
         await they.attach("Import a list", "members.csv", "text/csv", file)
         await they.sees("zhang@unit.example")
-        await they.open("/imports")
+        await they.follow("Go on to the import")
         await they.attach("Import a list", "members.csv", "text/csv", file)
         await they.sees("done")
         assert they.mails.to("zhang@unit.example") == []
