@@ -92,6 +92,8 @@ async def test_an_association_and_its_members_are_led_through_their_first_steps(
     await with_convention(suite)
     async with association(suite, 1) as story:
         assert await done(officer) == [False, True, True, True, False]
+        steps = await lines(Reader(suite, "secretary", Role.SECRETARY), "First steps")
+        assert ["seen only by" in step for step in steps] == [False, False, True, False, False]
         await officer.api.put("/v1/association", {"name_zh": "示例协会"})
         await issue_circular(story, kind="all")
         assert await done(officer) == []
