@@ -17,7 +17,7 @@ from deploy.portal.choices import Choices
 from deploy.portal.figures import read_figures
 from deploy.portal.file_names import with_ending
 from deploy.portal.lists import empty_list
-from deploy.portal.sheets import LETTERS, letters_of, read_sheet, sheet_at
+from deploy.portal.sheets import LETTERS, letters_of, name_of, read_sheet
 from deploy.portal.sign_in import SignIn
 from deploy.portal.words import Words
 from shared.http.files import BYTES, download_headers
@@ -82,14 +82,13 @@ class Files:
     async def _sheet(self, ending: str, request: Request, api: Api, _: Words) -> Response:
         """A list with the words of its page."""
         path = request.path_params["path"]
-        sheet = sheet_at(path)
         await self._choices.refresh(api.as_public())
         known = self._choices.of
         own = {key: name for names in known.values() for key, name in names.items()}
         own |= {f"sectors.{key}": name for key, name in known.get("sectors", {}).items()}
         words = Words(api.language, self._zone, own)
         content = await read_sheet(api, path, dict(request.query_params), words, ending)
-        return _saved(content, words.text(sheet.zh, sheet.en).unescape(), ending)
+        return _saved(content, await name_of(api, path, words), ending)
 
     async def _receipt(self, request: Request, api: Api, _: Words) -> Response:
         """The receipt of the vote that counts, as ``gongyue verify`` reads it."""

@@ -18,6 +18,7 @@ from shared.kernel.codes import in_groups
 
 Json = Mapping[str, Any]
 
+ADDRESSEES = "notices/*/addressees"
 UNITS = ("member_id", "successor_member_id", "unit")
 KEYS = (
     *("status", "kind", "category", "audience", "measure", "channel", "type"),
@@ -52,12 +53,27 @@ def sheet_at(path: str) -> Sheet:
     return sheet
 
 
+async def name_of(api: Api, path: str, words: Words) -> str:
+    """The name of the file for the list at ``path``. That of addressees has the number of their notice. Raises Refused."""
+    sheet = sheet_at(path)
+    name = words.text(sheet.zh, sheet.en).unescape()
+    if sheet.path != ADDRESSEES:
+        return name
+    notice = (await api.send("GET", path, params={"limit": 1})).body
+    return f"{name} {notice['number'] or ''}".strip()
+
+
 async def read_sheet(
     api: Api, path: str, filters: Mapping[str, str], words: Words, ending: str
 ) -> bytes:
     """All items of the list at ``path`` as a file with this ``ending``, csv or xlsx. Raises Refused."""
     sheet = sheet_at(path)
     items = [item async for item in _all(api, path, filters)]
+    if sheet.path == ADDRESSEES:
+        items = [
+            {**one, "status": "acknowledged" if one["acknowledged_at"] else "not_acknowledged"}
+            for one in items
+        ]
     # An import takes an empty cell for a deletion, so contacts that the visitor cannot see have no columns.
     has_contacts = all(item.get("contact") for item in items)
     columns = [c for c in sheet.columns.split() if has_contacts or not c.startswith("contact.")]

@@ -170,3 +170,9 @@ async def test_a_circular_is_found_by_its_number_and_by_words_in_any_order(
         assert (await member.get(f"/v1/circulars?q={quote(typed)}"))["items"] == []
     page = await Reader.of_unit(suite, story.units[A]).html(f"/inbox?q={number}", "zh")
     assert ("网络安全" in page, "年会" in page, 'name="q"' in page) == (True, False, True)
+
+    (notice,) = (await secretary.get(f"/v1/notices?q={number}"))["items"]
+    address = f"/en/sheets/notices/{notice['id']}/addressees.csv?status=outstanding"
+    file = await Reader(suite, "secretary", Role.SECRETARY).get(address)
+    assert f"{number}.csv" in file.headers["content-disposition"]
+    assert {row["Status"] for row in rows_of(file.content)} == {"not acknowledged"}
