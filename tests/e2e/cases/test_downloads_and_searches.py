@@ -141,6 +141,7 @@ async def test_codes_are_shown_in_fours_and_typed_in_any_way(suite: Suite, story
         f"/members/{unit}", f"POST members/{unit}/invitations", **fields
     )
     (code,) = re.findall(r"<code>((?:\w{4} ){6}\w{4})</code>", main_of(invited))
+    assert re.search(r"<code>http\S+/en/mandates</code>", invited.text)
     typed = code.lower().translate(FULL_WIDTH)
     used = await Reader(suite, "wang").send("/mandates", "POST claims", code=typed, name="王芳")
     assert used.status_code == 303, main_of(used)
