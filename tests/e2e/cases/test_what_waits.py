@@ -101,6 +101,7 @@ async def test_an_association_and_its_members_are_led_through_their_first_steps(
         member = Reader.of_unit(suite, story.units[A])
         assert await done(member) == [False] * 3
         await follow_links(member)
+        assert "<details><summary>Get only some" in await member.html("/webhook-endpoints?do=new")
         invited = {"kind": "entrusted", "name": "李敏", "scopes": ["all"]}
         await member.api.post(f"/v1/members/{story.units[A]}/invitations", invited, expect=201)
         assert await done(member) == [True, False, False]
