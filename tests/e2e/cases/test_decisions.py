@@ -165,7 +165,9 @@ async def test_who_handles_cases_finds_the_allegation_on_the_page_and_a_colleagu
             return answer.is_success and answer.json()["items"]
 
         notice = (await eventually(notices))[-1]
-        for page in ("/", "/inbox", f"/inbox/{notice['id']}"):
+        assert "Response: " in await people["cases"].text("/")
+        assert "Response: " not in await people["circulars"].text("/")
+        for page in ("/inbox", f"/inbox/{notice['id']}"):
             assert "Answer an allegation" in await people["cases"].text(page)
         assert "Answer an allegation" not in await people["circulars"].text("/inbox")
 

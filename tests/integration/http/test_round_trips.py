@@ -57,7 +57,7 @@ SEVERAL = {
     # the common gauges, the protection of the history, then those of the service
     "amendments.read_gauges": 3,
     "cases.read_gauges": 3,
-    "membership.read_gauges": 4,
+    "membership.read_gauges": 5,
     "notifications.read_gauges": 7,
     # streamed in parts
     "amendments.read_record": 5,
