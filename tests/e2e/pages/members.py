@@ -115,7 +115,7 @@ async def share_a_mandate(they: Visitor) -> None:
     await they.do("Appoint a representative", machine)
     await they.do("Remove the representative: OA")
     await they.do("Invite a colleague", {**invitation, "name": "王芳"})
-    code = await they.page.locator("main code").inner_text()
+    code = await they.page.locator("main code").first.inner_text()
     await they.become("member-b")
     await they.open("/mandates")
     await they.do("Use an access code or an invitation", {"code": code})

@@ -143,7 +143,7 @@ async def test_people_and_systems_sign_in_without_an_identity_provider(
         await they.do(
             "Invite a colleague", {"kind": "Entrusted person", "name": "李", "scopes": True}
         )
-        invitation = await they.page.locator("main code").inner_text()
+        invitation = await they.page.locator("main code").first.inner_text()
         await connect_a_system(they)
 
         await they.write_for_a_long_time()
