@@ -259,13 +259,17 @@ async def coming(reading: Reading, actor: Actor, span: Span) -> list[Due]:
     sight = CallerTraits.of(actor)
     if actor.member_id is not None or actor.roles:
         asked |= {"about": span.about.rpartition("/")[2]} if span.about else {}
-        wanted = _running(sight, mine=span.mine, overdue=span.overdue, of_one=bool(span.about))
-        return [_due(row, actor, reading) for row in await reading.rows(wanted, **asked)]
+        rows = await reading.rows(
+            _running(sight, mine=span.mine, overdue=span.overdue, of_one=bool(span.about)), **asked
+        )
+        return [_due(row, actor, reading) for row in rows]
     found = list[Due]()
     for side in (CallerTraits(0), CallerTraits.ORGAN):
         sight = CallerTraits.CAN_BE_RECUSED | side
-        wanted = _running(sight, mine=span.mine, overdue=span.overdue, is_taken=True)
-        found += [_due(row, actor, reading) for row in await reading.rows(wanted, **asked)]
+        rows = await reading.rows(
+            _running(sight, mine=span.mine, overdue=span.overdue, is_taken=True), **asked
+        )
+        found += [_due(row, actor, reading) for row in rows]
     return found
 
 
