@@ -26,11 +26,11 @@ LONG_RUN = 60
 
 
 def workers_for(cores: int, memory: int) -> int:
-    """How many workers a machine can keep busy. They wait for servers a third of the time, so there are more than cores."""
-    return max(1, min(cores + (cores + 1) // 2, memory // WORKER_BYTES))
+    """One worker for each core, as far as memory allows."""
+    return max(1, min(cores, memory // WORKER_BYTES))
 
 
-@pytest.hookimpl(optionalhook=True)
+@pytest.hookimpl(optionalhook=True, tryfirst=True)
 def pytest_xdist_auto_num_workers() -> int:
     """The workers for ``-n auto``, within the limits of a container."""
     cores = len(os.sched_getaffinity(0))

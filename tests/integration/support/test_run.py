@@ -23,12 +23,17 @@ def test_wrong(): assert 1 == 2
 
 
 @pytest.mark.parametrize(
-    ("cores", "memory", "workers"), [(1, 1, 1), (2, 16, 3), (16, 64, 24), (16, 8, 4)]
+    ("cores", "memory", "workers"), [(1, 1, 1), (2, 16, 2), (16, 64, 16), (16, 8, 4)]
 )
 def test_workers_grow_with_cores_as_far_as_memory_allows(
     cores: int, memory: int, workers: int
 ) -> None:
     assert workers_for(cores, memory * GIB) == workers
+
+
+def test_our_number_of_workers_comes_before_that_of_xdist(pytestconfig: pytest.Config) -> None:
+    *_, first = pytestconfig.hook.pytest_xdist_auto_num_workers.get_hookimpls()
+    assert first.plugin_name == "tests.support.run"
 
 
 @pytest.mark.parametrize(
