@@ -175,7 +175,11 @@ async def test_a_first_dispute_has_three_questions_that_lead_to_each_other(
     asked = main_of(
         await she.send("/disputes?do=new", "POST disputes", parties="公司", text="欠款")
     )
-    assert [f'value="{unit}"' in asked for unit in story.units] == [True, False, True]
+    assert [f'name="unit:公司" value="{unit}"' in asked for unit in story.units] == [
+        True,
+        False,
+        True,
+    ]
 
 
 async def test_a_circular_leaves_out_what_belongs_to_an_answer_that_was_changed(

@@ -19,6 +19,7 @@ from deploy.portal.sign_in import MEMBER, TOKEN, SignIn
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
 from tests.support.association import Story, association, with_convention
+from tests.support.convention import an_import
 from tests.support.eventually import eventually
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.reader import Reader, main_of, page_of
@@ -71,6 +72,7 @@ async def check_a_text(secretary: Reader) -> None:
     assert f">{text}</textarea>" in unescape(form)
     assert 'name="dry_run" value="true" checked' in form
     assert "Done: Import" in (await secretary.send(page, **onward)).text
+    await secretary.api.post("/v1/convention/imports", an_import(), expect=201)  # for other tests
 
 
 async def test_an_association_and_its_members_are_led_through_their_first_steps(

@@ -7,7 +7,7 @@ from zipfile import ZipFile
 import pytest
 
 from deploy.portal.file_names import with_ending
-from deploy.portal.sheets import LETTERS, SHEETS
+from deploy.portal.sheets import ADDRESSEES, LETTERS, SHEETS
 from deploy.portal.words import Words
 from tests.support.postgres import ZONE
 
@@ -66,6 +66,8 @@ def test_every_column_is_a_field_of_its_list(documents: list[dict[str, Any]]) ->
                 seen.add(sheet.path)
                 page = methods["get"]["responses"]["200"]["content"]["application/json"]["schema"]
                 item = fields_of(fields_of(page, named)["items"], named)
+                if sheet.path == ADDRESSEES:  # the sheet makes it from this field
+                    item = {**item, "status": item["acknowledged_at"]}
                 for above, _, name in (c.rpartition(".") for c in sheet.columns.split()):
                     fields = fields_of(item[above], named) if above else item
                     assert name in fields or f"{name}_zh" in fields, (sheet.path, name)
