@@ -22,8 +22,8 @@ class CasesSettings(ServiceSettings):
     authority_key: str = Field(
         "",
         description="The supervising authority's public key, from `gongyue oversight keys authority.pem`. It encrypts oversight reports."
-        " Production needs it. Elsewhere, reports cannot be opened without it. Put a new key before the former one,"
-        " separated by a comma: the former one opens the answers to earlier reports.",
+        " Without it, production refuses them, and development takes them although nobody can open them."
+        " Put a new key before the former one, separated by a comma: the former one opens the answers to earlier reports.",
     )
     receipt_key: Keys = Field(
         SecretStr(""),
@@ -36,14 +36,14 @@ class CasesSettings(ServiceSettings):
         """Encrypts oversight reports and signs their receipts."""
         return Sealer(self.authority_key, self.receipt_key.get_secret_value())
 
+    def takes_oversight_reports(self, suite: SuiteSettings) -> bool:
+        """False if somebody would rely on a report that nobody can open. A trial can be played without a key."""
+        return bool(self.authority_key) or suite.environment != "production"
+
     def refuse_open_defaults(self, suite: SuiteSettings) -> Self:
-        """Return these settings. Raises ``ValueError`` if a key is missing in production."""
-        if suite.environment == "production":
-            missing = [name for name in ("authority_key", "receipt_key") if not getattr(self, name)]
-            if missing:
-                raise ValueError(
-                    "; ".join(f"CASES_{name.upper()} is needed in production" for name in missing)
-                )
+        """Return these settings. Raises ``ValueError`` if the key for receipts is missing in production."""
+        if suite.environment == "production" and not self.receipt_key:
+            raise ValueError("CASES_RECEIPT_KEY is needed in production")
         return self
 
     @field_validator("authority_key")

@@ -19,6 +19,8 @@ from services.cases.api.schemas.oversight import (
     OversightReportOut,
     ReceiptOut,
 )
+from services.cases.domain.errors import NoAuthorityKey
+from services.cases.sealing import Sealer
 from services.cases.store.oversight import reports_by_answer
 from services.cases.usecases import oversight
 from shared.http.access import PUBLIC_ACCESS, role
@@ -41,8 +43,11 @@ router = APIRouter(
 
 @router.get("/key", dependencies=[Depends(PUBLIC_ACCESS)], summary="Read the public keys")
 async def read_oversight_keys(desk: CurrentDesk) -> OversightKeysOut:
-    """The authority also publishes its key. Compare the two before you send a report."""
-    sealer = desk.settings.sealer
+    """The authority also publishes its key. Compare the two before you send a report.
+
+    While the authority's key is not set up, this call and new reports are refused with status 409.
+    """
+    sealer = _sealer_for_reports(desk)
     return OversightKeysOut(
         authority_key=sealer.authority_keys[0],
         receipt_key=sealer.receipt_keys[0],
@@ -64,7 +69,7 @@ async def file_oversight_report(body: FileOversightReport, desk: CurrentDesk) ->
     HKDF-SHA256 without salt, 32 bytes, with the info `gongyue oversight thread` or `gongyue oversight reply`.
     """
     code, receipt = await oversight.file_oversight_report(
-        desk.work, desk.settings.sealer, body.content(), body.code
+        desk.work, _sealer_for_reports(desk), body.content(), body.code
     )
     return FiledOut(code=code, receipt=ReceiptOut(**receipt))
 
@@ -102,3 +107,10 @@ async def answer_oversight_report(
 ) -> None:
     """`gongyue oversight answer` creates the body. The reporter reads the answer with the code."""
     await oversight.answer_oversight_report(desk.work, id, base64.b64decode(body.sealed))
+
+
+def _sealer_for_reports(desk: CurrentDesk) -> Sealer:
+    """Raises NoAuthorityKey. Clients that seal a report themselves must not get the random key either."""
+    if not desk.settings.takes_oversight_reports(desk.suite):
+        raise NoAuthorityKey
+    return desk.settings.sealer

@@ -317,6 +317,16 @@ class TooManyReports(TooOften):
     title = Text("今日举报数量已达上限", "Too many reports today")
 
 
+class NoAuthorityKey(Conflict):
+    """The supervising authority's key is not set up here, so nobody could read a complaint. Nothing was sent.
+
+    Write to the authority directly (Art. 24).
+    """
+
+    zh = "本系统尚未设置主管部门的密钥，反映的内容将无人能够阅读，因此没有提交。请直接向主管部门反映（第二十四条）。"
+    title = Text("暂时不能在这里反映，请直接联系主管部门", "Please write to the authority directly")
+
+
 class NotPadded(Invalid):
     """Pad the text with spaces to a multiple of 4,096 bytes before you seal it (Art. 24).
 

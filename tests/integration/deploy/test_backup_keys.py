@@ -87,8 +87,9 @@ def test_webhook_secrets_of_a_released_backup_show_other_keys(
     assert restore(EXAMPLE, "--other-keys").exit_code == 0
 
 
+@pytest.mark.usefixtures("keys")
 def test_production_refuses_a_backup_whose_clock_was_advanced(
-    postgres: TestPostgres, keys: dict[str, str], monkeypatch: pytest.MonkeyPatch
+    postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     empty = {name: postgres.clone("empty", lambda _url: None) for name in NAMES}
     use(monkeypatch, empty)
@@ -98,8 +99,8 @@ def test_production_refuses_a_backup_whose_clock_was_advanced(
     monkeypatch.setenv("GONGYUE_BROKER_URL", "amqp://services:secret@rabbitmq/gongyue")
     assert "was used with GONGYUE_TEST_CLOCK" in restore(EXAMPLE, "--other-keys").output
     assert {value(url, COUNT) for url in empty.values()} == {0}
-    monkeypatch.delenv(next(iter(keys)))
-    assert "Nothing was done: CASES_AUTHORITY_KEY is needed" in restore(EXAMPLE).output
+    monkeypatch.delenv("CASES_RECEIPT_KEY")
+    assert "Nothing was done: CASES_RECEIPT_KEY is needed" in restore(EXAMPLE).output
 
 
 @pytest.fixture

@@ -241,13 +241,13 @@ def test_make_env_fails_until_all_settings_are_there_and_keeps_them(tmp_path: Pa
     file.write_text(given)
     refused = make_env(file)
     assert refused.returncode == 1
-    assert re.findall(r"(\w+) is missing", refused.stderr) == [
-        "GONGYUE_JWKS_URL",
-        "CASES_AUTHORITY_KEY",
-    ]
+    assert re.findall(r"(\w+) is missing", refused.stderr) == ["GONGYUE_JWKS_URL"]
     with file.open("a") as more:
-        more.write("GONGYUE_JWKS_URL=https://b.example/keys\nCASES_AUTHORITY_KEY=ab")
-    assert make_env(file).returncode == 0
+        more.write("GONGYUE_JWKS_URL=https://b.example/keys\nCASES_AUTHORITY_KEY=")
+    without_key = make_env(file)
+    assert (without_key.returncode, "set CASES_AUTHORITY_KEY" in without_key.stderr) == (0, True)
+    file.write_text(file.read_text().replace("CASES_AUTHORITY_KEY=", "CASES_AUTHORITY_KEY=ab"))
+    assert make_env(file).stderr == ""
     written = dotenv_values(file)
     assert written["GONGYUE_ISSUER"] == "https://b.example"
     assert written["CASES_AUTHORITY_KEY"] == "ab"

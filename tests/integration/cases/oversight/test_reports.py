@@ -186,13 +186,12 @@ async def test_report_has_at_most_one_mebibyte(app: RunningApp) -> None:
     await app.public.post(PATH, {"text": TEXT, "attachments": [content]}, expect=201)
 
 
-def test_production_needs_both_keys() -> None:
+def test_production_needs_only_the_key_for_receipts() -> None:
     suite = SUITE.model_copy(update={"environment": "production"})
     key = "5f" * 32
-    cases(CasesSettings(authority_key=key, receipt_key=SecretStr(key)), suite)
-    for settings in (CasesSettings(authority_key=key), CasesSettings(receipt_key=SecretStr(key))):
-        with pytest.raises(ValueError, match="is needed in production"):
-            cases(settings, suite)
+    cases(CasesSettings(receipt_key=SecretStr(key)), suite)
+    with pytest.raises(ValueError, match="CASES_RECEIPT_KEY is needed in production"):
+        cases(CasesSettings(authority_key=key), suite)
 
 
 async def test_a_spreadsheet_has_all_sealed_reports_or_is_refused(app: RunningApp) -> None:
