@@ -11,6 +11,7 @@ from sqlalchemy import text
 from deploy.declared import usable_services
 from deploy.docker.broker_nodes import nodes_without_copies
 from deploy.docker.broker_users import users_lacking_rights, vhost_of
+from deploy.issuer import JWKS_PATH
 from deploy.keys import WEBHOOK_KEYS, webhook_secrets_without_key
 from services.notifications.sealing import Keyring
 from services.notifications.settings import NotificationsSettings
@@ -50,11 +51,10 @@ async def check(
     services, wrong = usable_services()
     checks = {name: check for service in services for name, check in _checks_of(service).items()}
     if services:
-        checks |= {
-            "issuer": partial(_issuer, services[0]),
-            "broker": partial(_broker, services),
-            "background parts": partial(_parts, services),
-        }
+        checks["issuer"] = partial(_issuer, services[0], gateway)
+        if services[0].suite.has_broker:  # else all run in one process
+            checks["broker"] = partial(_broker, services)
+        checks["background parts"] = partial(_parts, services)
         if management:
             checks["broker users"] = partial(_broker_users, services, management)
             checks["broker nodes"] = partial(_broker_nodes, services, management)
@@ -144,10 +144,12 @@ async def _webhook_keys(service: Service, keyring: Keyring) -> str:
     )
 
 
-async def _issuer(service: Service) -> str:
-    suite = service.suite
-    keys = read_keys(await fetch_key_set(suite.jwks_url, tls=suite.tls()), ALGORITHMS)
-    return f"has {len(keys)} keys at {suite.jwks_url}"
+async def _issuer(service: Service, gateway: str | None) -> str:
+    suite, url = service.suite, service.suite.jwks_url
+    if gateway and suite.signs_in_by_mail and not suite.has_broker:  # it is in the one process
+        url = f"{gateway.rstrip('/')}{JWKS_PATH}"
+    keys = read_keys(await fetch_key_set(url, tls=suite.tls()), ALGORITHMS)
+    return f"has {len(keys)} keys at {url}"
 
 
 async def _pages(service: Service, gateway: str) -> str:
@@ -157,9 +159,8 @@ async def _pages(service: Service, gateway: str) -> str:
         async with httpx.AsyncClient(base_url=gateway, timeout=SECONDS, trust_env=False) as http:
             (await http.get("/zh/members")).raise_for_status()
     except httpx.HTTPError as fault:
-        raise Wrong(
-            f"the list of members does not open. Do gateway and hub run? {fault}"
-        ) from fault
+        asked = "Do gateway and hub" if service.suite.has_broker else "Does gongyue serve"
+        raise Wrong(f"the list of members does not open. {asked} run? {fault}") from fault
     return f"open at {gateway}"
 
 

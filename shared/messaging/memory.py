@@ -1,7 +1,7 @@
 """The message bus for services that run in one process."""
 
 import asyncio
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from shared.logs import get_logger
 from shared.messaging.bus import Consumer, Message, PublishResult, direct_key, topic_matches
@@ -10,10 +10,18 @@ log = get_logger(__name__)
 
 
 class MemoryBus:
-    """Passes messages directly to the consumers. ``publish`` returns after they have stored them."""
+    """Passes messages directly to the consumers. ``publish`` returns after they have stored them.
 
-    def __init__(self) -> None:
-        self._listeners: dict[str, tuple[tuple[str, ...], Consumer]] = {}
+    ``expected``: the bindings of services whose messages must wait with the sender while they do not consume, as when the
+    process ends. Otherwise a message would count as published if only the other services got it.
+    """
+
+    def __init__(self, expected: Mapping[str, Sequence[str]] = {}) -> None:
+        self._absent = {
+            service: ((*bindings, direct_key(service)), None)
+            for service, bindings in expected.items()
+        }
+        self._listeners: dict[str, tuple[tuple[str, ...], Consumer | None]] = {**self._absent}
 
     async def ready(self) -> None:
         """Return at once: there is no connection."""
@@ -30,11 +38,8 @@ class MemoryBus:
             share = [i for i, m in enumerate(messages) if service in self._routes(m)]
             if not share:
                 continue
-            try:
-                await consumer.ingest([messages[i].body for i in share])
-            except Exception as fault:  # the relay publishes these messages again
-                log.warning("listener_unavailable", service=service, fault=type(fault).__name__)
-                for i in share:
+            if not await _is_stored(service, consumer, [messages[i].body for i in share]):
+                for i in share:  # the relay publishes these messages again
                     outcomes[i] = PublishResult.UNKNOWN
         return outcomes
 
@@ -45,6 +50,8 @@ class MemoryBus:
             await asyncio.Event().wait()
         finally:
             del self._listeners[service]
+            if service in self._absent:
+                self._listeners[service] = self._absent[service]
 
     async def close(self) -> None:
         """Do nothing: there is no connection."""
@@ -56,3 +63,14 @@ class MemoryBus:
             for service, (bindings, _) in self._listeners.items()
             if any(topic_matches(binding, key) for binding in bindings)
         ]
+
+
+async def _is_stored(service: str, consumer: Consumer | None, bodies: Sequence[bytes]) -> bool:
+    if consumer is None:
+        return False
+    try:
+        await consumer.ingest(bodies)
+    except Exception as fault:
+        log.warning("listener_unavailable", service=service, fault=type(fault).__name__)
+        return False
+    return True

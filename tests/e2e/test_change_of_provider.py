@@ -11,11 +11,11 @@ from pydantic import SecretStr
 from starlette.applications import Starlette
 
 from deploy.embedded.caller import Caller
-from deploy.embedded.host import Host
 from deploy.embedded.suite import SERVICES, prepare, serving
 from deploy.issuer import DevelopmentIssuer
 from deploy.portal.app import Portal
 from deploy.portal.sign_in import TOKEN, SignIn
+from deploy.whole.host import Host
 from services.membership.service import membership
 from services.membership.settings import MembershipSettings
 from shared.kernel.actor import Role

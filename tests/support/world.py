@@ -16,9 +16,9 @@ from pydantic import SecretStr
 
 from deploy.clock import TestClock, Timed
 from deploy.embedded.caller import Caller, if_match, path_of, signed_in
-from deploy.embedded.host import Host
 from deploy.embedded.member_list import invented_identifier, invented_member_list
 from deploy.issuer import DevelopmentIssuer
+from deploy.whole.host import Host
 from services.amendments.service import amendments
 from services.amendments.settings import AmendmentsSettings
 from services.cases.service import cases

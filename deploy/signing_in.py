@@ -1,0 +1,31 @@
+"""Which provider the pages send people to."""
+
+import httpx
+
+from deploy.issuer import PAGES
+from deploy.portal.sign_in import SignIn
+from deploy.provider.protocol import PREFIX
+from shared.settings import SuiteSettings
+
+
+def sign_in_of(
+    suite: SuiteSettings, http: httpx.AsyncClient, api: httpx.AsyncClient, *, is_own: bool
+) -> SignIn | None:
+    """How people sign in. None: the pages are only public.
+
+    ``http`` reaches the provider. ``is_own``: it is ours, and has the same address as the API.
+    """
+    if not (suite.client_id or is_own):
+        return None
+    url = suite.public_url.rstrip("/")
+    return SignIn(
+        http,
+        api,
+        provider=f"{url}{PREFIX}" if is_own else suite.issuer,
+        inside=str(api.base_url.join(PREFIX)) if is_own else "",
+        client_id=suite.client_id or PAGES,
+        audience=suite.audience,
+        url=url,
+        roles_claim=suite.roles_claim,
+        parameters=suite.sign_in_parameters,
+    )

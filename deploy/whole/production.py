@@ -1,0 +1,90 @@
+"""What ``gongyue serve`` does: runs the whole suite with the settings of a deployment."""
+
+import asyncio
+import sys
+from collections.abc import Sequence
+from contextlib import aclosing
+from pathlib import Path
+
+import uvloop
+
+from deploy.declared import services
+from deploy.issuer import Signer
+from deploy.whole.assembly import Whole
+from shared import logs
+from shared.http.problems import Unavailable, refusal_for
+from shared.serve import keep_what_exists, refuse_advanced_clock, server
+from shared.service import Service
+from shared.settings import ending_if_refused
+from shared.tracing import export_traces
+
+log = logs.get_logger(__name__)
+
+PAUSE_SECONDS = 1
+TRIES_FOR_A_LINE = 30
+
+
+def run(key_file: Path, host: str, port: int) -> None:
+    """Serve until SIGTERM. Ends with a sentence if production refuses a setting or a database."""
+    with ending_if_refused():
+        declared = services()
+        suite = declared[0].suite
+        if suite.environment != "production":
+            raise ValueError("set GONGYUE_ENVIRONMENT=production. For a trial, run: gongyue up")
+        logs.configure(json=suite.log_json)
+        if suite.has_broker:
+            log.warning(
+                "broker_not_used", hint="One process needs no RabbitMQ: empty GONGYUE_BROKER_URL."
+            )
+        if suite.traces_url:
+            export_traces("gongyue", suite.traces_url)
+        signer = None
+        if suite.signs_in_by_mail:
+            signer = _signer(key_file, suite.issuer, suite.audience)
+        whole = Whole(declared, signer)
+        running = server(whole.assembled(), host=host, port=port)
+
+    async def serve() -> None:
+        async with aclosing(whole):
+            await _wait_for_databases(declared)
+            await whole.pages.learn()  # not at the first visit
+            keep_what_exists()
+            await running.serve()
+
+    with ending_if_refused():
+        uvloop.run(serve())
+    if not running.should_exit or not running.started:
+        sys.exit("gongyue ends: its web server has stopped")
+
+
+def _signer(key_file: Path, issuer: str, audience: str) -> Signer:
+    try:
+        return Signer(key_file, issuer=issuer, audience=audience)
+    except OSError as fault:
+        raise ValueError(f"it cannot use the key file {key_file}: {fault.strerror}") from None
+
+
+async def _wait_for_databases(declared: Sequence[Service]) -> None:
+    """Wait while PostgreSQL is away, as after the start of the machine. Raises ValueError if waiting does not help."""
+    for service in declared:
+        tries = 0
+        while not await _is_there(service):
+            if tries % TRIES_FOR_A_LINE == 0:
+                log.warning("waiting_for_postgresql", database=service.name)
+            tries += 1
+            await asyncio.sleep(PAUSE_SECONDS)
+
+
+async def _is_there(service: Service) -> bool:
+    try:
+        await refuse_advanced_clock(service)
+    except ValueError:
+        raise
+    except Exception as fault:
+        if isinstance(refusal_for(fault), Unavailable):
+            return False
+        reason = str(fault).partition("\n")[0]
+        raise ValueError(
+            f"the database of {service.name} cannot be used. Has gongyue migrate run? {reason}"
+        ) from None
+    return True
