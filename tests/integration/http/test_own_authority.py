@@ -15,7 +15,7 @@ from services.notifications.domain.attempt import AttemptOutcome
 from services.notifications.outbound.mail import Mailer
 from shared.http.jwks import fetch_key_set
 from shared.settings import SuiteSettings
-from tests.integration.notifications.outbound.certificates import authority, pem
+from tests.support.certificates import authority, pem
 from tests.support.issuing import KEY_SET
 from tests.support.mailbox import mailbox
 

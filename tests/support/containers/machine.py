@@ -5,7 +5,7 @@ import shlex
 import socket
 import subprocess
 import sys
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any, Self
 
@@ -44,11 +44,13 @@ socket.send_fds(socket.socket(fileno=int(sys.argv[2])), [b"."], [listener.fileno
 class Machine:
     """Runs commands, in which ``docker compose`` is the stand-in. Its folders are those of this machine, but for /srv and /run."""
 
-    def __init__(self) -> None:
+    def __init__(self, tools: Sequence[str] = ("nginx",)) -> None:
+        self._tools = tools
         self._forwarders: list[subprocess.Popen[bytes]] = []
 
     def __enter__(self) -> Self:
-        find_tool("nginx")
+        for tool in self._tools:
+            find_tool(tool)
         namespaces = ["--mount", "--net", "--pid", "--ipc", "--uts"]
         is_root = os.geteuid() == 0
         new = [*namespaces, *([] if is_root else ["--map-root-user", "--map-auto"])]
@@ -69,6 +71,7 @@ class Machine:
 
             pytest.skip(f"needs Linux namespaces, and root or the package uidmap: {said}")
         self._enter = ["nsenter", f"--target={pid}", *namespaces, *([] if is_root else ["--user"])]
+        self.root = Path(f"/proc/{pid}/root")
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -93,6 +96,10 @@ class Machine:
             **{"capture_output": True, "check": False, **options},
         )
 
+    def start(self, command: Sequence[str | Path], **options: Any) -> subprocess.Popen[Any]:
+        """Start a program, which ends with the machine at the latest. ``options``: those of ``subprocess.Popen``."""
+        return subprocess.Popen([*self._enter, f"--wdns={ROOT}", *command], **options)
+
     def listen(self, host: str, port: int) -> socket.socket:
         """A socket for a server of the test, which the containers find as ``host``."""
         ours, theirs = socket.socketpair()
@@ -106,10 +113,11 @@ class Machine:
     def port(self, number: int) -> int:
         """A port here, on 127.0.0.1, that leads to the port ``number`` on the machine's 127.0.0.1."""
         with socket.create_server(("127.0.0.1", 0)) as here:
-            module = "tests.support.containers.network"
-            command = [sys.executable, "-m", module, str(here.fileno()), str(number)]
-            forwarder = subprocess.Popen(
-                [*self._enter, f"--wdns={ROOT}", *command], pass_fds=[here.fileno()]
-            )
-            self._forwarders.append(forwarder)
+            self.forward(here, number)
             return int(here.getsockname()[1])
+
+    def forward(self, listener: socket.socket, number: int) -> None:
+        """Lead the connections of ``listener`` to the port ``number`` on the machine's 127.0.0.1."""
+        module = "tests.support.containers.network"
+        command = [sys.executable, "-m", module, str(listener.fileno()), str(number)]
+        self._forwarders.append(self.start(command, pass_fds=[listener.fileno()]))

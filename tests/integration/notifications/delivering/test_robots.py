@@ -27,7 +27,7 @@ from tests.integration.notifications.conftest import Office, to_members
 from tests.integration.notifications.delivering.conftest import settings_of
 from tests.integration.notifications.delivering.owners import Owners, path_of
 from tests.integration.notifications.delivering.test_secrets import tables_with_plaintext
-from tests.integration.notifications.outbound.certificates import Authority, authority
+from tests.support.certificates import Authority, authority
 from tests.support.documented import document_of
 from tests.support.groups import TOKEN, Group
 from tests.support.postgres import ZONE

@@ -13,8 +13,8 @@ import pytest
 from services.notifications.domain.attempt import AttemptOutcome
 from services.notifications.outbound.resolver import Resolver
 from services.notifications.outbound.sender import Sender
-from tests.integration.notifications.outbound.certificates import Authority, authority
 from tests.integration.notifications.outbound.targets import LOOPBACK, names, post
+from tests.support.certificates import Authority, authority
 from tests.support.hostile_receivers import Zoo, running_receivers
 
 HOST = "hooks.example.com"

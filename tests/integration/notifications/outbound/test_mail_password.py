@@ -15,7 +15,7 @@ from services.notifications.workers import check_mail_server
 from shared.mail import PasswordNeedsTls
 from shared.settings import SuiteSettings
 from tests.integration.deploy.test_sign_in_by_mail import NO_API
-from tests.integration.notifications.outbound.certificates import Authority, authority
+from tests.support.certificates import Authority, authority
 from tests.support.mailbox import mailbox
 
 SENDER, RECIPIENT = "notices@gongyue.example", "a@unit.example"

@@ -9,8 +9,8 @@ from services.notifications.domain.attempt import Answer, AttemptOutcome
 from services.notifications.outbound.resolver import Resolver
 from services.notifications.outbound.sender import Sender
 from services.notifications.settings import NotificationsSettings
-from tests.integration.notifications.outbound.certificates import Authority, authority
 from tests.integration.notifications.outbound.targets import post
+from tests.support.certificates import Authority, authority
 from tests.support.hostile_receivers import running_receivers
 from tests.support.tunnels import proxy
 

@@ -11,7 +11,6 @@ import pytest
 from services.notifications.domain.attempt import Answer, AttemptOutcome
 from services.notifications.outbound.resolver import Resolver
 from services.notifications.outbound.sender import Sender, strict_tls
-from tests.integration.notifications.outbound.certificates import Authority, authority
 from tests.integration.notifications.outbound.targets import (
     BODY,
     HEADERS,
@@ -20,6 +19,7 @@ from tests.integration.notifications.outbound.targets import (
     post,
     target,
 )
+from tests.support.certificates import Authority, authority
 from tests.support.hostile_receivers import Zoo, running_receivers
 
 HOST = "hooks.example.com"

@@ -41,6 +41,10 @@ class Authority:
         certificate = (
             _builder(host, issuer, key, ends - 3 * DAY, ends)
             .add_extension(x509.SubjectAlternativeName([x509.DNSName(host)]), critical=False)
+            .add_extension(
+                x509.AuthorityKeyIdentifier.from_issuer_public_key(signer.public_key()),
+                critical=False,
+            )
             .sign(signer, hashes.SHA256())
         )
         file = self.folder / "server.pem"
@@ -52,12 +56,16 @@ class Authority:
 
 
 def authority(folder: Path, now: datetime) -> Authority:
-    """Create an authority whose certificate is valid from a day before ``now`` to a day after."""
+    """Create an authority whose certificate is valid from a day before ``now`` to a year after."""
     key = generate_private_key(SECP256R1())
     name = _name("authority of the tests")
+    signs_certificates = x509.KeyUsage(False, False, False, False, False, True, True, False, False)
+    # Caddy puts an authority of its own below it, and Python from 3.13 on demands these extensions.
     certificate = (
-        _builder("authority of the tests", name, key, now - DAY, now + DAY)
-        .add_extension(x509.BasicConstraints(ca=True, path_length=0), critical=True)
+        _builder("authority of the tests", name, key, now - DAY, now + 365 * DAY)
+        .add_extension(x509.BasicConstraints(ca=True, path_length=1), critical=True)
+        .add_extension(signs_certificates, critical=True)
+        .add_extension(x509.SubjectKeyIdentifier.from_public_key(key.public_key()), critical=False)
         .sign(key, hashes.SHA256())
     )
     return Authority(folder, key, certificate, now)

@@ -1,0 +1,110 @@
+"""What a bare server is made of, fetched once and kept below ``.cache``: Debian, its packages, and wheels."""
+
+import hashlib
+import os
+import re
+import shutil
+import subprocess
+import sys
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+
+import pytest
+
+from tests.support.downloads import CACHE, alone_in
+
+FOLDER = CACHE.resolve() / "bare"
+SUITE = os.environ.get("TEST_DEBIAN_SUITE", "bookworm")  # noqa: TID251 - no setting of the product
+ACCOUNT = "office"
+
+# The lists of packages leave the system, so that it must run `apt-get update`, as a new server must.
+_DEBIAN = f"""
+mkdir -p root/etc/dpkg/dpkg.cfg.d
+printf '%s\\n' force-unsafe-io 'path-exclude=/usr/share/doc/*' 'path-exclude=/usr/share/man/man?/*' \\
+    'path-exclude=/usr/share/locale/*' >root/etc/dpkg/dpkg.cfg.d/cheap
+unshare --mount --pid --fork --kill-child --mount-proc \\
+    debootstrap --variant=minbase --include=systemd,systemd-sysv,dbus,sudo,ca-certificates "$1" root
+mv root/var/lib/apt/lists root/etc/apt/sources.list .
+rm -f root/var/cache/apt/archives/*.deb root/var/cache/apt/*.bin
+mkdir -p root/var/lib/apt/lists/partial
+echo 'deb [trusted=yes] file:/mnt/packages ./' >root/etc/apt/sources.list
+printf '[global]\\nno-index = true\\nfind-links = /mnt/wheels\\n' >root/etc/pip.conf
+: >root/etc/resolv.conf
+: >root/etc/machine-id
+echo server >root/etc/hostname
+echo LANG=C.UTF-8 >root/etc/default/locale
+chroot root useradd --create-home --shell /bin/bash {ACCOUNT}
+echo '{ACCOUNT} ALL=(ALL:ALL) NOPASSWD: ALL' >root/etc/sudoers.d/{ACCOUNT}
+"""
+_PACKAGES = """
+debian=$1
+shift
+mkdir partial
+apt-get install --yes --download-only --no-install-recommends -o Dir::Cache::archives="$PWD" \\
+    -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= -o Debug::NoLocking=true \\
+    -o Dir::State::status="$debian/root/var/lib/dpkg/status" -o Dir::State::lists="$debian/lists" \\
+    -o Dir::State::extended_states="$debian/root/var/lib/apt/extended_states" \\
+    -o Dir::Etc::sourcelist="$debian/sources.list" -o Dir::Etc::sourceparts=- "$@"
+for fetched in *.deb; do
+    sum=$(sha256sum "$fetched" | cut -c-64)
+    dpkg-deb --field "$fetched"
+    printf 'Filename: ./%s.deb\\nSize: %s\\nSHA256: %s\\n\\n' "$sum" "$(stat -c %s "$fetched")" "$sum"
+    mv "$fetched" "$sum.deb"
+done >Packages
+printf 'Date: %s\\nSHA256:\\n %s %s Packages\\n' \\
+    "$(date -Ru)" "$(sha256sum Packages | cut -c-64)" "$(stat -c %s Packages)" >Release
+"""
+
+
+def debian(suite: str) -> Path:
+    """The files of a new server. Skips the test where none can be made."""
+    if os.geteuid() != 0 or not all(map(shutil.which, ["debootstrap", "systemd-nspawn", "ip"])):
+        pytest.skip("needs root, and the packages debootstrap, systemd-container and iproute2")
+    return made(suite, _DEBIAN, suite) / "root"
+
+
+def packages(suite: str, names: Iterable[str]) -> Path:
+    """A source for apt with these packages and all that they need on a new server."""
+    return made(f"{suite}-packages", _PACKAGES, debian(suite).parent, *sorted(names))
+
+
+def wheels(source: Path, locks: Iterable[str]) -> Path:
+    """A folder with the wheels of these texts of lock files, for the Python among the packages of ``source``."""
+    index = (source / "Packages").read_text()
+    python = re.search(r"^Package: python(3\.\d+)$", index, re.MULTILINE)
+    folder = FOLDER / f"wheels-{python[1].replace('.', '') if python else 'none'}"
+    # One entry of a lock is a line with those that continue it.
+    entries = {line for lock in locks for line in lock.replace("\\\n", "").splitlines()}
+    with alone_in(folder):
+        here = {hashlib.sha256(file.read_bytes()).hexdigest() for file in folder.glob("*.whl")}
+        hashes = {entry: set(re.findall(r"sha256:(\w+)", entry)) for entry in entries}
+        missing = {entry for entry, sums in hashes.items() if sums and not sums & here}
+        while missing:
+            assert python, "wheels need a Python among the packages"
+            # pip takes one version of a name at a time.
+            batch = {entry.partition("==")[0]: entry for entry in missing}.values()
+            pip = [sys.executable, "-m", "pip", "download", "--no-deps", "--only-binary=:all:"]
+            wanted = [f"--python-version={python[1]}", "--requirement=/dev/stdin"]
+            _run([*pip, *wanted], folder, "\n".join(batch))
+            missing -= set(batch)
+    return folder
+
+
+def made(name: str, script: str, *arguments: str | Path) -> Path:
+    """The folder that a shell script has filled. It runs once for the same text and arguments."""
+    key = hashlib.sha256(repr((script, arguments)).encode()).hexdigest()[:12]
+    folder = FOLDER / f"{name}-{key}"
+    with alone_in(folder):
+        if not (folder / "complete").exists():
+            shutil.rmtree(folder)
+            folder.mkdir()
+            _run(["sh", "-ec", f"umask 022; chmod 755 .\n{script}", name, *arguments], folder)
+            (folder / "complete").touch()
+    return folder
+
+
+def _run(command: Sequence[str | Path], folder: Path, text: str = "") -> None:
+    done = subprocess.run(
+        command, cwd=folder, input=text, capture_output=True, text=True, check=False
+    )
+    assert done.returncode == 0, done.stdout[-2000:] + done.stderr[-2000:]
