@@ -21,7 +21,7 @@ import asyncpg
 import sqlalchemy as sa
 
 from deploy.docker.databases import make_databases, migrate
-from deploy.keys import WEBHOOK_KEYS, checks_of, others_than, refuse_other_webhook_keys
+from deploy.keys import WEBHOOK_KEYS, checks_of, not_set, others_than, refuse_other_webhook_keys
 from shared.db.acts import BACKUPS, record_act
 from shared.db.work import Database
 from shared.kernel.actor import Actor, Role, Subject
@@ -114,12 +114,12 @@ def restore(
     administrator: str | None = None,
     *,
     other_keys: bool = False,
-) -> None:
+) -> list[str]:
     """Restore all databases from ``file`` and migrate them to the present revisions. Raises NotRestored.
 
     With the URL of an ``administrator``, missing databases are created and the history is protected. Each database is either
     filled or stays empty. After a failure, a repetition fills those that are still empty. ``other_keys``: the keys in the
-    settings need not be those of the backup.
+    settings need not be those of the backup. Returns the settings whose keys are still missing.
 
     All events are published again, because the message broker has lost those that were on their way. Consumers ignore
     the ones that they have.
@@ -163,6 +163,7 @@ def restore(
                 f"All databases are restored, but the migration of {service.name} failed: {reason(fault)}\n"
                 "Run `gongyue migrate`: it does only what is missing."
             ) from fault
+    return not_set(checks, services)
 
 
 def reason(fault: BaseException) -> str:

@@ -89,11 +89,11 @@ def restore(
     Without the administrator's URL, the databases must exist. Run `gongyue migrate` with it afterwards, to protect the history.
     """
     from deploy import archive
-    from deploy.keys import keys_of
 
     with _services(data, is_new=True) as services:
-        archive.restore(file, services, None if data else administrator, other_keys=other_keys)
-        unset = [key.setting for key in keys_of(services) if not key.is_set]
+        unset = archive.restore(
+            file, services, None if data else administrator, other_keys=other_keys
+        )
     console.print("[green]✓[/] All databases are restored.")
     if unset:
         console.print(

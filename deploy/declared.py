@@ -27,6 +27,19 @@ def services() -> Sequence[Service]:
     return membership(), cases(), amendments(), notifications()
 
 
+def takes_complaints(declared: Sequence[Service]) -> bool:
+    """Whether the pages offer to complain about the association. They must know it without a call, which a log could show.
+
+    The hub's container is not told the environment. It knows the public address, which in production begins with https.
+    """
+    return not any(
+        isinstance(service.settings, CasesSettings)
+        and not service.settings.authority_key
+        and service.suite.public_url.lower().startswith("https:")
+        for service in declared
+    )
+
+
 def usable_services() -> tuple[list[Service], list[str]]:
     """The services, and everything that is wrong with their settings, so that all else can be tried out nevertheless.
 

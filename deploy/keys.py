@@ -35,11 +35,11 @@ def keys_of(services: Sequence[Service]) -> Iterator[Key]:
         if isinstance(settings, CasesSettings):
             sealer = settings.sealer
             # Both checks are public keys, which the service also publishes.
-            for setting, is_set, public in (
-                ("CASES_AUTHORITY_KEY", bool(settings.authority_key), sealer.authority_keys),
-                ("CASES_RECEIPT_KEY", bool(settings.receipt_key), sealer.receipt_keys),
-            ):
-                yield Key(setting, is_set, public[0], public.__contains__)
+            authority, receipts = sealer.authority_keys, sealer.receipt_keys
+            if settings.authority_key:  # a deployment can be without it
+                yield Key("CASES_AUTHORITY_KEY", True, authority[0], authority.__contains__)
+            is_set = bool(settings.receipt_key)
+            yield Key("CASES_RECEIPT_KEY", is_set, receipts[0], receipts.__contains__)
         elif isinstance(settings, NotificationsSettings):
             yield Key(
                 WEBHOOK_KEYS,
@@ -54,6 +54,12 @@ def keys_of(services: Sequence[Service]) -> Iterator[Key]:
 def checks_of(services: Sequence[Service]) -> dict[str, str]:
     """The checks of the keys that are set, by setting."""
     return {key.setting: key.check for key in keys_of(services) if key.is_set}
+
+
+def not_set(checks: Mapping[str, str], services: Sequence[Service]) -> list[str]:
+    """The settings that are empty, although every deployment needs them, or that of ``checks`` had them."""
+    needed = {*checks, *(key.setting for key in keys_of(services))}
+    return sorted(needed - checks_of(services).keys())
 
 
 def others_than(checks: Mapping[str, str], services: Sequence[Service]) -> list[str]:

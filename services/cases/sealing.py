@@ -8,7 +8,7 @@ import base64
 import hashlib
 import json
 import secrets
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
@@ -46,7 +46,7 @@ class Sealer:
 
     A random key replaces an empty setting. With a random authority key, reports cannot be opened.
 
-    ``authority_keys``, ``receipt_keys``: the public keys, the present one first.
+    ``authority_keys``, ``receipt_keys``: the public keys, the present one first. ``authority_key``: None unless one is set.
     """
 
     def __init__(self, authority_keys: str, receipt_keys: str) -> None:
@@ -58,6 +58,7 @@ class Sealer:
             Ed25519PrivateKey.from_private_bytes(key) for key in _keys_or_random(receipt_keys)
         ]
         self._signer = signers[0]
+        self.authority_key = next(iter(keys_in(authority_keys)), None)
         self.authority_keys = [key.public_bytes_raw().hex() for key in self._authorities]
         self.receipt_keys = [key.public_key().public_bytes_raw().hex() for key in signers]
 
@@ -72,10 +73,15 @@ class Sealer:
         sealed = _SUITE.encrypt(padded, self._authorities[0], _INFO + reply_key)
         return SealedReport(sealed, thread_of(code), reply_key)
 
-    def open_answer(self, sealed: bytes, code: str) -> str | None:
-        """The text of an answer. None if the authority did not seal it for this code."""
+    def open_answer(self, sealed: bytes, code: str, stored: Iterable[bytes] = ()) -> str | None:
+        """The text of an answer. None if the authority did not seal it for this code.
+
+        ``stored``: the authority's keys that are stored with the reports. They count only while none is set: otherwise
+        somebody who can write to the database could answer in the authority's name.
+        """
         key = _reply_key(code)
-        for authority in self._authorities:
+        of_reports = map(X25519PublicKey.from_public_bytes, stored)
+        for authority in self._authorities if self.authority_key else of_reports:
             with suppress(InvalidTag):
                 plain = _SUITE.decrypt(sealed, key, _INFO + key.exchange(authority))
                 text: str = json.loads(plain)["text"]

@@ -53,10 +53,12 @@ async def messages_of(reading: Reading, thread: str) -> Sequence[Any]:
     return await reading.rows(_THREAD, of=thread)
 
 
-async def add_message(work: Work, message: SealedReport, *, answers: str | None = None) -> Any:
+async def add_message(
+    work: Work, message: SealedReport, authority_key: bytes | None, *, answers: str | None = None
+) -> Any:
     """Store a message, unless it is stored already. Returns the hour that is recorded.
 
-    ``answers``: the id of the report that the authority answers.
+    ``authority_key``: the public key for which a report is sealed. ``answers``: the id of the report that the authority answers.
     """
     hour = work.now.replace(minute=0, second=0, microsecond=0)
     await work.run(
@@ -66,6 +68,7 @@ async def add_message(work: Work, message: SealedReport, *, answers: str | None 
         reply_key=message.reply_key,
         from_authority=answers is not None,
         answers=answers,
+        authority_key=authority_key,
         sealed=message.sealed,
         hour=hour,
     )

@@ -234,6 +234,7 @@ oversight_reports = Table(
     Column("reply_key", LargeBinary, nullable=False),
     Column("from_authority", Boolean, nullable=False),
     Column("answers", IdText, comment="The report that the authority answers"),
+    Column("authority_key", LargeBinary, comment="The public key that was set then"),
     Column("sealed", LargeBinary, nullable=False),
     Column("hour", Instant, nullable=False),
 )

@@ -20,12 +20,12 @@ async def file_oversight_report(
     Returns the code for reading the answers (None if the author has it) and the receipt.
     """
     if isinstance(report, SealedReport):
-        return None, sealer.receipt(report.sealed, await _store(work, report))
+        return None, sealer.receipt(report.sealed, await _store(work, report, sealer.authority_key))
     if known_code and not await oversight.messages_of(work, thread_of(known_code)):
         raise NotFound
     code = known_code or new_code()
     sealed = sealer.seal(report, code)
-    receipt = sealer.receipt(sealed.sealed, await _store(work, sealed))
+    receipt = sealer.receipt(sealed.sealed, await _store(work, sealed, sealer.authority_key))
     return None if known_code else code, receipt
 
 
@@ -35,7 +35,7 @@ async def answer_oversight_report(work: Work, report_id: str, sealed: bytes) -> 
     if report is None:
         raise NotFound
     answer = SealedReport(sealed, report.thread, report.reply_key)
-    await _store(work, answer, answers=report_id)
+    await _store(work, answer, None, answers=report_id)
 
 
 async def read_answers(work: Work, sealer: Sealer, code: str) -> list[tuple[datetime, str | None]]:
@@ -43,11 +43,16 @@ async def read_answers(work: Work, sealer: Sealer, code: str) -> list[tuple[date
     messages = await oversight.messages_of(work, thread_of(code))
     if not messages:
         raise NotFound
-    return [(m.hour, sealer.open_answer(m.sealed, code)) for m in messages if m.from_authority]
+    keys = {m.authority_key for m in messages if m.authority_key}
+    return [
+        (m.hour, sealer.open_answer(m.sealed, code, keys)) for m in messages if m.from_authority
+    ]
 
 
-async def _store(work: Work, message: SealedReport, *, answers: str | None = None) -> datetime:
+async def _store(
+    work: Work, message: SealedReport, authority_key: bytes | None, *, answers: str | None = None
+) -> datetime:
     if not is_padded(message.sealed):
         raise NotPadded
-    hour: datetime = await oversight.add_message(work, message, answers=answers)
+    hour: datetime = await oversight.add_message(work, message, authority_key, answers=answers)
     return hour

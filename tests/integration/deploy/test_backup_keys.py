@@ -69,9 +69,26 @@ def test_other_keys_are_noticed_before_anything_is_restored(
         changed.setenv("CASES_AUTHORITY_KEY", secrets.token_hex(32))
         assert "another value of CASES_AUTHORITY_KEY, so nothing" in restore(file).output
     monkeypatch.delenv("CASES_RECEIPT_KEY")
+    monkeypatch.delenv("CASES_AUTHORITY_KEY")
     restored = restore(file)
     assert restored.exit_code == 0, restored.output
-    assert "when you start the services: CASES_RECEIPT_KEY" in restored.output
+    assert "when you start the services: CASES_AUTHORITY_KEY, CASES_RECEIPT_KEY" in restored.output
+
+
+@pytest.mark.parametrize("later", ["", "5f" * 32])
+@pytest.mark.usefixtures("keys")
+def test_a_backup_without_the_key_of_the_authority_asks_for_none(
+    postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch, tmp_path: Path, later: str
+) -> None:
+    monkeypatch.setenv("CASES_AUTHORITY_KEY", "")
+    empty = [{name: postgres.clone("empty", lambda _url: None) for name in NAMES} for _ in "ab"]
+    use(monkeypatch, empty[0])
+    assert CliRunner().invoke(app, ["migrate"]).exit_code == 0
+    assert "CASES_AUTHORITY_KEY" not in backup(tmp_path / "gongyue.zip").output
+    use(monkeypatch, empty[1])
+    monkeypatch.setenv("CASES_AUTHORITY_KEY", later)
+    restored = restore(tmp_path / "gongyue.zip")
+    assert (restored.exit_code, "CASES_AUTHORITY_KEY" in restored.output) == (0, False)
 
 
 @pytest.mark.usefixtures("keys")

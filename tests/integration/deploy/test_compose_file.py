@@ -217,6 +217,11 @@ def test_services_and_pages_can_write_temporary_files() -> None:
     assert [name for name in working if "/tmp" not in CONTAINERS[name]["volumes"]] == []
 
 
+def test_the_pages_know_whether_the_authority_has_given_its_key() -> None:
+    name = "CASES_AUTHORITY_KEY"
+    assert CONTAINERS["hub"]["environment"][name] == CONTAINERS["cases-api"]["environment"][name]
+
+
 def test_test_settings_are_off_by_default() -> None:
     assert "${GONGYUE_ENVIRONMENT:-production}" in TEXT
     assert "${GONGYUE_TEST_CLOCK:-false}" in TEXT

@@ -1,0 +1,120 @@
+"""Production without the supervising authority's key: nobody sends a complaint that nobody could open (Art. 24)."""
+
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from dataclasses import dataclass
+
+import httpx
+import pytest
+from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey
+from pydantic import SecretStr
+
+from deploy.gateway.hub import create_hub
+from deploy.oversight import public_half, seal_answer
+from services.cases.sealing import new_code
+from services.cases.service import cases
+from services.cases.settings import CasesSettings
+from shared.kernel.actor import Role
+from shared.messaging.memory import MemoryBus
+from shared.service import Part, Service
+from tests.integration.cases.oversight.test_reports import TEXT, authority_of, sealed_by_client
+from tests.support.oversight_requests import PATH
+from tests.support.reader import main_of
+from tests.support.suite import SUITE, RunningApp, code_of, running
+
+URL = "https://gongyue.association.cn"
+FOLLOW_UP = "POST oversight-reports/follow-up"
+
+
+def in_production(authority_key: str = "", database_url: str = "") -> Service:
+    settings = CasesSettings(authority_key=authority_key, receipt_key=SecretStr("5f" * 32))
+    return cases(
+        settings.model_copy(update={"database_url": SecretStr(database_url)}),
+        SUITE.model_copy(update={"environment": "production", "public_url": URL}),
+    )
+
+
+@dataclass
+class Restarted:
+    """``calls``: the paths that the pages have asked the API for."""
+
+    api: RunningApp
+    pages: httpx.AsyncClient
+    calls: list[str]
+
+
+@asynccontextmanager
+async def restarted(app: RunningApp, authority_key: str = "") -> AsyncIterator[Restarted]:
+    """Production with the data of ``app``. The hub has the settings of its container, which lack the environment."""
+    url = app.app.state.service.settings.database_url.get_secret_value()
+    service, calls = in_production(authority_key, url), list[str]()
+    async with running(service, MemoryBus(), parts={Part.API}) as api:
+
+        async def gateway(request: httpx.Request) -> httpx.Response:
+            calls.append(request.url.path)
+            return await httpx.ASGITransport(api.app).handle_async_request(request)
+
+        of_hub = cases(
+            CasesSettings(authority_key=authority_key), SUITE.model_copy(update={"public_url": URL})
+        )
+        hub = httpx.ASGITransport(create_hub([of_hub], httpx.MockTransport(gateway)))
+        async with httpx.AsyncClient(transport=hub, base_url=URL) as pages:
+            yield Restarted(api, pages, calls)
+
+
+async def test_reports_are_refused_and_no_key_is_given_for_sealing_them(
+    app: RunningApp, authority_key: X25519PrivateKey
+) -> None:
+    async with restarted(app) as without:
+        http = without.api.http
+        for refused in (
+            await http.get(f"{PATH}/key"),
+            await http.post(PATH, json={"text": TEXT}),
+            await http.post(PATH, json=sealed_by_client(public_half(authority_key), new_code())),
+        ):
+            assert code_of(refused) == (409, "no_authority_key")
+    assert (await authority_of(app).get(PATH))["items"] == []
+
+
+async def test_the_page_says_so_before_somebody_types_and_asks_nobody(app: RunningApp) -> None:
+    async with restarted(app) as without:
+        for address, said in (
+            ("/en/oversight", "write to the supervising authority directly"),
+            ("/zh/oversight", "请直接向主管部门反映"),
+            ("/en/oversight?do=new", "write to the supervising authority directly"),
+        ):
+            page = main_of(await without.pages.get(address))
+            assert (said in page, "<form" in page) == (True, False)
+        assert without.calls == []
+        opened_before = {"act": "POST oversight-reports", "text": TEXT}
+        refused = await without.pages.post("/en/oversight", data=opened_before)
+        assert (refused.status_code, TEXT in refused.text) == (409, True)
+
+
+async def test_a_reporter_reads_the_answer_after_the_key_is_removed(
+    app: RunningApp, authority_key: X25519PrivateKey
+) -> None:
+    code = (await app.public.post(PATH, {"text": TEXT}, expect=201))["code"]
+    async with restarted(app) as without:
+        authority = without.api.as_("inspector", Role.AUTHORITY)
+        (report,) = (await authority.get(PATH))["items"]
+        for text, key in (("已受理。", authority_key), ("伪造。", X25519PrivateKey.generate())):
+            answer = {"sealed": seal_answer(text, report, key)}
+            await authority.ask("POST", f"{PATH}/{report['id']}/answer", answer, expect=204)
+        page = await without.pages.post("/en/oversight", data={"act": FOLLOW_UP, "code": code})
+    assert "已受理。" in page.text
+    assert ("伪造。" in page.text, "cannot be opened here" in page.text) == (False, True)
+
+
+async def test_the_form_is_there_once_the_key_is_set(
+    app: RunningApp, authority_key: X25519PrivateKey
+) -> None:
+    async with restarted(app, public_half(authority_key)) as later:
+        assert "<form" in main_of(await later.pages.get("/en/oversight"))
+        await later.api.public.post(PATH, {"text": TEXT}, expect=201)
+
+
+@pytest.mark.parametrize(("key", "named"), [("", [True]), ("5f" * 32, [])])
+async def test_the_check_names_a_missing_key_and_passes(key: str, named: list[bool]) -> None:
+    found = [await check() for check in in_production(key).checks.values()]
+    assert ["CASES_AUTHORITY_KEY" in line for line in found] == named
