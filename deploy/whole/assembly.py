@@ -13,6 +13,7 @@ from fastapi import FastAPI
 from starlette.routing import BaseRoute
 from starlette.types import ASGIApp, Receive, Scope, Send
 
+from deploy.declared import takes_complaints
 from deploy.issuer import JWKS_PATH, Signer
 from deploy.portal.app import People, Portal
 from deploy.provider.by_mail import SignInByMail
@@ -76,6 +77,7 @@ class Whole:
             sign_in_of(suite, self._to_provider, self.api, is_own=provider is not None),
             trial.people,
             has_systems=suite.signs_in_by_mail,
+            takes_complaints=takes_complaints(self._services),
             example=trial.example,
         )
         own = [*signer.app().routes, *provider.routes()] if signer and provider else []

@@ -1,7 +1,7 @@
 """Production without the supervising authority's key: nobody sends a complaint that nobody could open (Art. 24)."""
 
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
+from contextlib import aclosing, asynccontextmanager
 from dataclasses import dataclass
 
 import httpx
@@ -10,7 +10,9 @@ from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey
 from pydantic import SecretStr
 
 from deploy.gateway.hub import create_hub
+from deploy.issuer import Signer
 from deploy.oversight import public_half, seal_answer
+from deploy.whole.assembly import Whole
 from services.cases.sealing import new_code
 from services.cases.service import cases
 from services.cases.settings import CasesSettings
@@ -81,7 +83,7 @@ async def test_the_page_says_so_before_somebody_types_and_asks_nobody(app: Runni
         for address, said in (
             ("/en/oversight", "write to the supervising authority directly"),
             ("/zh/oversight", "请直接向主管部门反映"),
-            ("/en/oversight?do=new", "write to the supervising authority directly"),
+            ("/en/oversight?do=POST+oversight-reports", "authority directly"),
         ):
             page = main_of(await without.pages.get(address))
             assert (said in page, "<form" in page) == (True, False)
@@ -89,6 +91,15 @@ async def test_the_page_says_so_before_somebody_types_and_asks_nobody(app: Runni
         opened_before = {"act": "POST oversight-reports", "text": TEXT}
         refused = await without.pages.post("/en/oversight", data=opened_before)
         assert (refused.status_code, TEXT in refused.text) == (409, True)
+
+
+async def test_one_process_says_so_too() -> None:
+    signer = Signer(None, issuer=SUITE.issuer, audience=SUITE.audience)
+    service = in_production("", "postgresql+asyncpg://127.0.0.1/never_opened")
+    async with aclosing(Whole([service], signer)) as whole:
+        whole.assembled()
+        page = main_of(await whole.api.get("/en/oversight"))
+    assert ("authority directly" in page, "<form" in page) == (True, False)
 
 
 async def test_a_reporter_reads_the_answer_after_the_key_is_removed(
