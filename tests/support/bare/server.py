@@ -98,7 +98,8 @@ class BareServer:
         with ExitStack() as stack:
             self._folder = Path(tempfile.mkdtemp(prefix="bare-"))
             unified, memory = (_new_cgroup(kind, self._folder.name) for kind in ("", "memory"))
-            clear = ["sh", "-c", _CLEAR_AWAY, "clear", self._folder, unified or "", memory or ""]
+            groups = [str(group or "") for group in (unified, memory)]
+            clear = ["sh", "-c", _CLEAR_AWAY, "clear", str(self._folder), *groups]
             stack.enter_context(
                 subprocess.Popen(clear, stdin=subprocess.PIPE, start_new_session=True)
             )
@@ -167,8 +168,8 @@ class BareServer:
             with socket.create_server(str(door), family=socket.AF_UNIX, backlog=1024) as listener:
                 self._machine.forward(listener, 443)
         transport = httpx.AsyncHTTPTransport(uds=str(door), verify=self.authority.trusting())
-        defaults = {"base_url": f"https://{HOST}", "timeout": 60, "trust_env": False}
-        return httpx.AsyncClient(transport=transport, **(defaults | options))
+        usual: dict[str, Any] = {"base_url": f"https://{HOST}", "timeout": 60, "trust_env": False}
+        return httpx.AsyncClient(transport=transport, **(usual | options))
 
     def reboot(self) -> None:
         """Shut down and boot. Sockets, ports and clients stay."""
