@@ -2,13 +2,17 @@
 
 import re
 
+import httpx
 import pytest
 import pytest_asyncio
 from markupsafe import Markup
+from starlette.applications import Starlette
 
 from deploy.archive import OPERATOR
 from deploy.embedded.suite import SERVICES
+from deploy.portal.app import Portal
 from deploy.portal.pages import SECTIONS
+from deploy.portal.sign_in import TOKEN, SignIn
 from deploy.portal.words import names
 from shared.db.acts import BACKUPS, record_act
 from shared.db.work import Database
@@ -114,6 +118,18 @@ async def test_the_operator_reads_what_is_wrong_and_what_to_do(
     assert "There was no backup for 3 days. Run “gongyue backup”" in page
     assert "Events that failed too often: 1 Membership Later events" in page
     assert "上次备份在3天前" in await operator.text("/operator", "zh")
+
+
+async def test_the_operator_is_told_to_ask_the_authority_for_a_missing_key(suite: Suite) -> None:
+    api = suite.http
+    sign_in = SignIn(api, api, provider="", client_id="", audience="", url="", roles_claim="roles")
+    portal = Portal(api, list, ZONE, "", sign_in, takes_complaints=False)
+    pages = httpx.ASGITransport(Starlette(routes=portal.routes()))
+    cookies = {TOKEN: suite.issuer.token(sub="operator", roles=[Role.OPERATOR])}
+    async with httpx.AsyncClient(transport=pages, base_url="http://x", cookies=cookies) as they:
+        assert "set CASES_AUTHORITY_KEY" in (await they.get("/en/operator")).text
+    operator = Reader(suite, "operator", Role.OPERATOR)
+    assert "CASES_AUTHORITY_KEY" not in await operator.text("/operator")
 
 
 async def test_each_gauge_that_can_show_a_fault_has_advice(suite: Suite) -> None:
