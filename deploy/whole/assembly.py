@@ -19,6 +19,7 @@ from deploy.portal.app import People, Portal
 from deploy.provider.by_mail import SignInByMail
 from deploy.provider.protocol import Provider
 from deploy.signing_in import sign_in_of
+from deploy.whole.door import Door
 from deploy.whole.host import Host
 from services.notifications.settings import NotificationsSettings
 from shared.contracts.catalog import bindings_of
@@ -59,7 +60,7 @@ class Whole:
         self.tokens = _verifier(self._suite, signer)
         self.apps = [create_app(service, bus, tokens=self.tokens) for service in services]
         self.api = httpx.AsyncClient(
-            transport=httpx.ASGITransport(self._inside, raise_app_exceptions=False),
+            transport=httpx.ASGITransport(self._inside),
             base_url=INSIDE,
             headers={"Accept-Encoding": "identity"},  # packing and unpacking would only take time
         )
@@ -82,7 +83,7 @@ class Whole:
         )
         own = [*signer.app().routes, *provider.routes()] if signer and provider else []
         self._host = Host(self.apps, [*own, *trial.routes, *self.pages.routes()])
-        return self._host
+        return Door(self._host)
 
     async def aclose(self) -> None:
         """Close its clients."""
@@ -95,7 +96,11 @@ class Whole:
         return SignInByMail(signer, self._suite, mail, self.api)
 
     async def _inside(self, scope: Scope, receive: Receive, send: Send) -> None:
-        await self._host(scope, receive, send)
+        """Calls from inside do not pass the door: the visitor for whom they are made has."""
+        try:
+            await self._host(scope, receive, send)
+        except Exception as fault:  # for the pages, this is a connection that breaks
+            raise httpx.TransportError(type(fault).__name__) from fault
 
 
 def _outside(suite: SuiteSettings) -> httpx.AsyncClient:

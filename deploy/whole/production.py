@@ -6,8 +6,6 @@ from collections.abc import Sequence
 from contextlib import aclosing
 from pathlib import Path
 
-import uvloop
-
 from deploy.declared import services
 from deploy.issuer import Signer
 from deploy.whole.assembly import Whole
@@ -52,9 +50,9 @@ def run(key_file: Path, host: str, port: int) -> None:
             await running.serve()
 
     with ending_if_refused():
-        uvloop.run(serve())
-    if not running.should_exit or not running.started:
-        sys.exit("gongyue ends: its web server has stopped")
+        # uvloop accepts one connection in each round. Under overload, the others would wait where the door cannot refuse them.
+        asyncio.run(serve())
+    sys.exit("gongyue ends: its web server has stopped")  # a signal ends the process before this
 
 
 def _signer(key_file: Path, issuer: str, audience: str) -> Signer:

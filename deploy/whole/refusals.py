@@ -1,0 +1,57 @@
+"""The answers of the door. As at the gateway, programs get a problem document (RFC 9457), and people get a sentence."""
+
+from starlette.datastructures import Headers
+from starlette.responses import HTMLResponse, JSONResponse, Response
+from starlette.types import Scope
+
+from shared.http.framing import MOST_BYTES
+from shared.http.problems import MEDIA_TYPE
+
+_MEGABYTES = MOST_BYTES // 1024**2
+_TEXTS = {
+    404: ("Not Found", "没有这个页面。", "There is no such page."),
+    408: ("Request Timeout", "网络太慢或已中断。", "The connection was too slow, or has stopped."),
+    413: (
+        "Content Too Large",
+        f"内容超过 {_MEGABYTES} MB。",
+        f"This is larger than {_MEGABYTES} MB.",
+    ),
+    429: (
+        "Too Many Requests",
+        "请求过多，请稍后再试。",
+        "Too many requests. Please try again in a minute.",
+    ),
+    503: (
+        "Service Unavailable",
+        "现在访问的人太多，请稍后再试。",
+        "Too many people are here now. Please try again in a minute.",
+    ),
+}
+_RELOAD = (
+    "您填写的内容没有提交。刷新本页即可再次提交。",
+    "Nothing was sent. Reload this page to send it again.",
+)
+_GO_BACK = (
+    "您填写的内容没有提交。请返回上一页，选择较小的文件。",
+    "Nothing was sent. Go back, and choose a smaller file.",
+)
+_HEADERS = {408: {"Connection": "close"}, 429: {"Retry-After": "1"}, 503: {"Retry-After": "5"}}
+_PAGE = """\
+<!doctype html><html lang="zh-CN"><meta name="viewport" content="width=device-width, initial-scale=1">
+<title>{zh} {en}</title><main><h1>{zh}<br><span lang="en">{en}</span></h1>{more}</main></html>
+"""
+
+
+def refusal(scope: Scope, status: int) -> Response:
+    """The answer to a request of which nothing was done."""
+    phrase, zh, en = _TEXTS[status]
+    headers = {"Cache-Control": "no-store", **_HEADERS.get(status, {})}
+    if "text/html" not in Headers(scope=scope).get("accept", ""):
+        problem = {"type": "about:blank", "title": phrase, "status": status}
+        return JSONResponse(problem, status, headers, MEDIA_TYPE)
+    more = ""
+    if scope["method"] == "POST" and status != 404:
+        more = '<p>{}<br><span lang="en">{}</span></p>'.format(
+            *(_GO_BACK if status == 413 else _RELOAD)
+        )
+    return HTMLResponse(_PAGE.format(zh=zh, en=en, more=more), status, headers)

@@ -1,0 +1,171 @@
+"""``gongyue serve`` as a real process in production mode. The tests are the proxy in front of it."""
+
+import asyncio
+from collections.abc import AsyncIterator
+from contextlib import AsyncExitStack
+
+import httpx
+import pytest
+import pytest_asyncio
+
+from deploy.provider.codes import MAILS_FROM_ONE_PLACE
+from deploy.whole.door import SIGN_IN_FORMS
+from deploy.whole.places import MOST_WAITING, PLACES
+from tests.support import visitors
+from tests.support.eventually import eventually
+from tests.support.mailbox import Mailbox, mailbox
+from tests.support.postgres import connected
+from tests.support.small_server import OFFICER, PUBLIC_URL, SmallServer, small_server
+from tests.support.visitors import Browser, Codes
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+FORM = f"/issuer/authorize?redirect_uri={PUBLIC_URL}/signed-in&code_challenge=x&code_challenge_method=S256"
+MEMBERS = 30
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def mails() -> AsyncIterator[Mailbox]:
+    async with mailbox() as box:
+        yield box
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def server(
+    mails: Mailbox, tmp_path_factory: pytest.TempPathFactory
+) -> AsyncIterator[SmallServer]:
+    """It is started before PostgreSQL, and with the address of a broker that somebody has left in the settings."""
+    with small_server(tmp_path_factory.mktemp("serve"), mails.url) as server:
+        server.postgres.kill()
+        server.start(GONGYUE_BROKER_URL="amqp://user:secret@127.0.0.1:1/")
+
+        async def waits() -> bool:
+            return "waiting_for_postgresql" in server.log.read_text()
+
+        await eventually(waits, within=180)
+        server.postgres.start()
+        await server.ready()
+        yield server
+
+
+async def test_check_finds_nothing_wrong_and_the_log_says_that_no_broker_is_used(
+    server: SmallServer,
+) -> None:
+    checked = await asyncio.to_thread(server.run, "check", "--gateway", server.url)
+    assert checked.returncode == 0, checked.stdout + checked.stderr
+    assert f"issuer: has 1 keys at {server.url}" in checked.stdout
+    assert "broker_not_used" in server.log.read_text()
+
+
+async def test_it_does_not_start_outside_production(server: SmallServer) -> None:
+    ended = await asyncio.to_thread(server.run, "serve", GONGYUE_ENVIRONMENT="development")
+    assert ended.returncode == 1
+    assert ended.stderr.startswith("gongyue does not start: set GONGYUE_ENVIRONMENT=production")
+
+
+async def test_there_is_no_test_clock_nobody_to_pick_and_officers_need_their_app(
+    server: SmallServer, mails: Mailbox
+) -> None:
+    async with server.client() as http, httpx.AsyncHTTPTransport() as wire:
+        await visitors.officer(server, http).post("/v1/test-clock", {"days": 1}, expect=404)
+        browser = Browser(server, wire, "198.18.0.1")
+        assert 'name="address"' in await browser.open("/sign-in?login_hint=secretary")
+        await browser.open("", address=OFFICER)
+        page = await browser.open("", address=OFFICER, code=await Codes(mails).of(OFFICER))
+        assert 'name="number"' in page
+
+
+async def test_after_a_kill_and_a_crash_of_postgresql_a_representative_reads_a_circular(
+    server: SmallServer, mails: Mailbox
+) -> None:
+    async with server.client() as http, httpx.AsyncHTTPTransport() as wire:
+        async with connected(server.postgres.url("notifications")) as held, held.transaction():
+            await held.execute("LOCK TABLE incoming_events")  # so events are on their way
+            path = await visitors.begin_import(server, http, MEMBERS)
+            await visitors.finish_import(server, http, path)
+            server.kill()
+        server.start()
+        await server.ready()
+        await visitors.issue_circular(server, http, MEMBERS)
+        async with connected(server.postgres.url()) as administrator:
+            await administrator.execute("CHECKPOINT")  # this server does not wait for the disk
+        server.postgres.kill()
+        assert (await http.get("/readyz")).status_code == 503
+        server.postgres.start()
+        await server.ready()
+        browser = Browser(server, wire, "2001:db8::1")
+        page = await visitors.read_circular(browser, Codes(mails), visitors.representative(7))
+        assert "请阅知。" in page
+
+
+async def test_metrics_are_for_this_machine_only(server: SmallServer) -> None:
+    async with server.client() as own, server.client("198.18.0.2") as visitor:
+        assert (await own.get("/metrics")).status_code == 200
+        for path in ("/metrics", "/metrics%0A", "/%6Detrics"):
+            assert (await visitor.get(path)).status_code == 404
+        posing = await visitor.get("/metrics", headers={"X-Forwarded-For": "127.0.0.1"})
+        assert posing.status_code == 404
+
+
+async def test_a_visitor_cannot_name_another_place_to_get_more_codes(server: SmallServer) -> None:
+    form = {"address": "zhao@unit.example"}
+    async with server.client() as http:
+        statuses = []
+        for number in range(MAILS_FROM_ONE_PLACE + 1):
+            headers = {
+                "X-Real-IP": f"198.18.1.{number}",
+                "X-Forwarded-For": f"198.18.2.{number}, 2001:db8:0:1::{number + 1}",
+            }
+            statuses.append((await http.post(FORM, data=form, headers=headers)).status_code)
+        assert statuses == [200] * MAILS_FROM_ONE_PLACE + [429]
+        other = await http.post(FORM, data=form, headers={"X-Forwarded-For": "2001:db8:0:2::1"})
+        assert other.status_code == 200
+
+
+async def test_a_flood_of_sign_in_forms_stops_only_its_sender(server: SmallServer) -> None:
+    async with server.client("198.18.0.3") as flood, server.client("198.18.0.4") as other:
+        sent = 0
+        while (answer := await flood.post("/issuer/authorize")).status_code == 400:
+            sent += 1
+            assert sent < 10 * SIGN_IN_FORMS[0]
+        assert sent >= SIGN_IN_FORMS[0]
+        assert (answer.json()["status"], answer.headers["retry-after"]) == (429, "1")
+        assert (await other.post("/issuer/authorize")).status_code == 400
+
+
+async def test_visitors_who_never_finish_their_forms_keep_nobody_out(server: SmallServer) -> None:
+    async with AsyncExitStack() as stack:
+        for number in range(2 * MOST_WAITING):
+            _, slow = await asyncio.open_connection("127.0.0.1", server.port)
+            stack.callback(slow.close)
+            slow.write(
+                f"POST /zh/oversight HTTP/1.1\r\nHost: x\r\nX-Forwarded-For: 198.18.3.{number}\r\n"
+                "Content-Type: application/x-www-form-urlencoded\r\nContent-Length: 100\r\n\r\na=".encode()
+            )
+        async with server.client("198.18.0.5") as visitor:
+            assert (await visitor.get("/zh/members")).status_code == 200
+
+
+async def test_under_overload_people_get_a_sentence_and_afterwards_their_page(
+    server: SmallServer,
+) -> None:
+    async with server.client() as http:
+
+        async def visit(number: int) -> httpx.Response:
+            headers = {"X-Forwarded-For": f"198.18.4.{number}", "Accept": "text/html"}
+            return await http.get("/v1/inbox", headers=headers | token)
+
+        token = {"Authorization": f"Bearer {server.signer.token(sub='qian@unit.example')}"}
+        async with connected(server.postgres.url("notifications")) as held, held.transaction():
+            await held.execute("LOCK TABLE roster_mandates")
+            crowd = [asyncio.ensure_future(visit(n)) for n in range(MOST_WAITING + 3 * PLACES)]
+            for next_answer in asyncio.as_completed(crowd):
+                if "Too many people" in (refused := await next_answer).text:
+                    break
+            assert (refused.status_code, refused.headers["retry-after"]) == (503, "5")
+            assert "现在访问的人太多" in refused.text
+            alive = await http.get("/livez", headers={"X-Forwarded-For": "198.18.0.6"})
+            assert alive.status_code == 200
+        await asyncio.gather(*crowd)
+        page = await http.get("/zh/members", headers={"X-Forwarded-For": "198.18.0.6"})
+        assert page.status_code == 200

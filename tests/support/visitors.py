@@ -1,0 +1,138 @@
+"""People who sign in by e-mail at a small server, and the association that knows them."""
+
+import csv
+import io
+import re
+from http.cookies import SimpleCookie
+from typing import Any
+from urllib.parse import urljoin
+
+import httpx
+
+from deploy.embedded.caller import Caller
+from deploy.embedded.member_list import invented_member_list
+from shared.kernel.actor import Role
+from tests.support.eventually import eventually
+from tests.support.mailbox import Mailbox
+from tests.support.postgres import connected
+from tests.support.small_server import OFFICER, PUBLIC_URL, SmallServer
+
+TITLE = "关于开展自律检查的通知"
+CODE = re.compile(r"(\d{4} \d{4}) 登录验证码")
+
+
+class Refused(Exception):
+    """A page did not open. ``args``: its status and address."""
+
+
+class Browser:
+    """A browser with this IP ``address``, and the proxy that passes its requests on through ``wire``."""
+
+    def __init__(self, server: SmallServer, wire: httpx.AsyncBaseTransport, address: str) -> None:
+        self._url, self._wire = server.url, wire
+        self._headers = {"X-Forwarded-For": address, "Accept": "text/html"}
+        self._cookies: dict[str, str] = {}
+        self.at = f"{PUBLIC_URL}/"
+
+    async def open(self, link: str, **form: str) -> str:
+        """The page to which a link or a form leads. Raises Refused."""
+        self.at = urljoin(self.at, link)
+        assert self.at.startswith(f"{PUBLIC_URL}/")
+        cookies = "; ".join(f"{name}={value}" for name, value in self._cookies.items() if value)
+        request = httpx.Request(
+            "POST" if form else "GET",
+            self._url + self.at.removeprefix(PUBLIC_URL),
+            headers=self._headers | ({"Cookie": cookies} if cookies else {}),
+            data=form or None,
+        )
+        answer = await self._wire.handle_async_request(request)
+        page = (await answer.aread()).decode()
+        for line in answer.headers.get_list("set-cookie"):
+            self._cookies |= {name: kept.value for name, kept in SimpleCookie(line).items()}
+        if answer.is_error:
+            raise Refused(answer.status_code, self.at)
+        return await self.open(answer.headers["location"]) if answer.is_redirect else page
+
+
+class Codes:
+    """Finds the codes to sign in among all e-mail."""
+
+    def __init__(self, mails: Mailbox) -> None:
+        self._mails, self._read = mails, 0
+        self._codes: dict[str, str] = {}
+
+    async def of(self, address: str) -> str:
+        """The latest code for ``address``, which can still be on its way."""
+
+        async def arrived() -> str:
+            for email in self._mails.received[self._read :]:
+                if code := CODE.match(str(email["Subject"])):
+                    self._codes[str(email["To"])] = code[1]
+            self._read = len(self._mails.received)
+            return self._codes.pop(address, "")
+
+        return await eventually(arrived)
+
+
+def officer(server: SmallServer, http: httpx.AsyncClient, sub: str = OFFICER) -> Caller:
+    """A secretary and registrar who calls the API."""
+    return Caller(http, server.signer.token(sub=sub, roles=[Role.SECRETARY, Role.REGISTRAR]))
+
+
+def representative(number: int) -> str:
+    """The address of the person who acts for the member in this row, counted from 0."""
+    return f"chief@unit{number}.example"
+
+
+async def begin_import(server: SmallServer, http: httpx.AsyncClient, many: int) -> str:
+    """Send a list of members with their representatives. Returns the path of the import."""
+    header, *rows = csv.reader(io.StringIO(invented_member_list(many).decode()))
+    named = io.StringIO()
+    csv.writer(named).writerow([*header, "representative_email"])
+    csv.writer(named).writerows([*row, representative(n)] for n, row in enumerate(rows))
+    headers = {"Content-Type": "text/csv"}
+    job = await officer(server, http).post(
+        "/v1/imports", content=named.getvalue(), headers=headers, expect=202
+    )
+    return f"/v1/imports/{job['id']}"
+
+
+async def finish_import(server: SmallServer, http: httpx.AsyncClient, path: str) -> None:
+    """Wait for the end of an import, and let a second registrar release its representatives."""
+    second = officer(server, http, "wang@association.example")
+
+    async def is_done() -> bool:
+        return bool((await second.get(path))["status"] == "done")
+
+    await eventually(is_done, within=600)
+    for batch in (await second.get("/v1/claim-codes"))["items"]:
+        await second.post(f"/v1/claim-codes/{batch['id']}/release")
+
+
+async def issue_circular(server: SmallServer, http: httpx.AsyncClient, many: int) -> Any:
+    """Issue a circular to all members, as soon as the service for notices knows ``many``."""
+    secretary = officer(server, http)
+
+    async def knows_all() -> bool:
+        async with connected(server.settings["NOTIFICATIONS_DATABASE_URL"]) as database:
+            return bool(await database.fetchval("SELECT count(*) FROM roster_mandates") == many)
+
+    await eventually(knows_all, within=600)
+    content = {
+        "category": "self_discipline",
+        "title": {"zh": TITLE},
+        "body": {"zh": "请阅知。"},
+        "audience": {"kind": "all"},
+    }
+    return await secretary.act(await secretary.post("/v1/circulars", content, 201), "issue")
+
+
+async def read_circular(browser: Browser, codes: Codes, address: str) -> str:
+    """Sign in, and go from the home page through the inbox to the circular. Returns its page. Raises Refused."""
+    await browser.open("/sign-in?to=/zh/")
+    await browser.open("", address=address)
+    await browser.open("", address=address, code=await codes.of(address))
+    inbox = await browser.open("/zh/inbox")
+    link = re.search(rf'href="(/zh/inbox/[^"]+)">[^<]*{TITLE}', inbox)
+    assert link, inbox
+    return await browser.open(link[1])
