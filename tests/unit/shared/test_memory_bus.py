@@ -1,0 +1,31 @@
+"""The bus of one process, while its services start and end one after the other."""
+
+import asyncio
+from collections.abc import Sequence
+
+from shared.messaging.bus import Message, PublishResult
+from shared.messaging.memory import MemoryBus
+
+KEY = "membership.member.admitted.v1"
+
+
+class Taker:
+    async def ingest(self, _bodies: Sequence[bytes]) -> None:
+        pass
+
+
+async def test_a_message_is_not_published_while_an_expected_service_does_not_consume() -> None:
+    bus = MemoryBus({"cases": [KEY], "notifications": [KEY]})
+
+    async def published() -> PublishResult:
+        await asyncio.sleep(0)
+        (result,) = await bus.publish([Message("evt_1", KEY, b"{}")])
+        return result
+
+    first = asyncio.create_task(bus.consume("cases", [KEY], Taker()))
+    assert await published() is PublishResult.UNKNOWN
+    second = asyncio.create_task(bus.consume("notifications", [KEY], Taker()))
+    assert await published() is PublishResult.ACCEPTED
+    second.cancel()
+    assert await published() is PublishResult.UNKNOWN
+    first.cancel()
