@@ -1,0 +1,1 @@
+"""One small server: installs ``gongyue serve`` beside PostgreSQL and Caddy, backs it up, and upgrades it."""

@@ -1,0 +1,208 @@
+"""The command ``gongyue-server``: looks after one small server."""
+
+import os
+import secrets
+import signal
+import sys
+from enum import StrEnum
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from deploy.small import backups, checks, mail, questions, releases, restoring, settings
+from deploy.small.settings import SERVER, SUITE
+from deploy.small.system import RELEASE, Stop, alone, say, show
+
+app = typer.Typer(
+    no_args_is_help=True,
+    add_completion=False,
+    help="Looks after Gongyue on this server. 管理本服务器上的公约系统。",
+    pretty_exceptions_enable=False,
+)
+
+CERTIFICATE_SECONDS = 60
+FIRST_QUESTIONS = (
+    (SUITE, "GONGYUE_PUBLIC_URL", questions.address),
+    (SUITE, "NOTIFICATIONS_SMTP_URL", questions.officers_and_mail),
+    (SERVER, "SFTP_HOST", questions.backups),
+    (SERVER, "BACKUP_PUBLIC_KEY", questions.password),
+    (SERVER, "UPGRADE_AT_NIGHT", questions.upgrades),
+)
+"""The file for the answers, the setting that shows that a question was answered, and the question."""
+
+CHANGES = {
+    "address": (SUITE, questions.address),
+    "mail": (SUITE, questions.mail_account),
+    "officers": (SUITE, questions.officers),
+    "authority": (SUITE, questions.authority),
+    "backups": (SERVER, questions.backups),
+    "password": (SERVER, questions.password),
+    "upgrades": (SERVER, questions.upgrades),
+}
+Topic = StrEnum("Topic", list(CHANGES))  # type: ignore[misc]
+
+
+@app.command(hidden=True)
+def install() -> None:
+    """Ask what is not known yet, and start. Each answer is kept at once, so that a broken connection loses none."""
+    settings.write({"SERVER_ID": secrets.token_hex(8), **settings.read(SERVER)}, SERVER)
+    for file, name, question in FIRST_QUESTIONS:
+        if name not in settings.read(file):
+            settings.write({**settings.read(file), **question(settings.read(file))}, file)
+    say("\n正在启动。", "Starting.")
+    with alone():
+        releases.start()
+        try:
+            backups.make_and_send()
+        except Stop as fault:  # the suite can be used meanwhile
+            show(f"\n{fault}")
+    present = settings.read()
+    _end_if([*checks.of_certificate(present, CERTIFICATE_SECONDS), *checks.of_suite(present)])
+    url = present["GONGYUE_PUBLIC_URL"]
+    say(f"\n完成。请打开 {url} 登录。", f"Done. Open {url} and sign in.")
+
+
+@app.command(hidden=True)
+def start() -> None:
+    """Let this release serve. Other releases call it."""
+    releases.start()
+
+
+@app.command()
+def check(tell: Annotated[bool, typer.Option(hidden=True)] = False) -> None:
+    """检查有无问题。 Say what is wrong."""
+    faults = checks.faults()
+    if faults and tell:
+        _tell("公约系统需要处理 · Gongyue needs your attention", "\n\n".join(map(str, faults)))
+    _end_if(faults)
+    name = releases.name_of(RELEASE)
+    say(f"一切正常。版本：{name}", f"All is well. Release: {name}")
+
+
+@app.command()
+def backup() -> None:
+    """立即备份。 Make a backup now, and send it away."""
+    with alone():
+        file, place = backups.make_and_send()
+    say(f"已备份至 {file} 和 {place.host}。", f"The backup is in {file}, and on {place.host}.")
+
+
+@app.command()
+def restore(
+    file: Annotated[
+        Path | None,
+        typer.Argument(exists=True, dir_okay=False, help="Default: choose from a list."),
+    ] = None,
+    env: Annotated[
+        Path | None, typer.Option(exists=True, dir_okay=False, help="From containers: .env")
+    ] = None,
+    sign_in: Annotated[
+        Path | None, typer.Option(exists=True, dir_okay=False, help="From containers: sign-in.tar")
+    ] = None,
+    other_keys: Annotated[
+        bool, typer.Option("--other-keys", help="Restore although the keys are lost.")
+    ] = False,
+) -> None:
+    """从备份恢复。 Replace the data by those of a backup."""
+    with alone():
+        restoring.restore(file, env, sign_in, other_keys=other_keys)
+    say("已恢复。", "The backup is restored.")
+
+
+@app.command()
+def upgrade() -> None:
+    """升级到最新版本。 Install the newest release."""
+    with alone():
+        if commit := releases.newer():
+            say("正在升级，需要几分钟。", "Upgrading, which takes some minutes.")
+            releases.upgrade(commit)
+    name = releases.name_of(releases.CURRENT.resolve())
+    say(f"正在运行最新版本：{name}", f"The newest release runs: {name}")
+
+
+@app.command()
+def back() -> None:
+    """退回上一个版本，数据不变。 Return to the release before. All data stay."""
+    with alone():
+        name = releases.name_of(releases.back())
+    say(f"已退回 {name}。", f"{name} runs again.")
+
+
+@app.command()
+def change(topic: Topic) -> None:
+    """更改设置。 Answer a question of the installer again."""
+    file, question = CHANGES[topic]
+    answered = question(settings.read(file))
+    with alone():
+        before = settings.read(file)
+        settings.write({**before, **answered}, file)
+        try:
+            if file == SUITE:
+                releases.start()
+        except Stop:
+            settings.write(before, file)
+            releases.start()
+            raise
+        if question in (questions.backups, questions.password):
+            backups.make_and_send()
+    say("已更改。", "It is changed.")
+
+
+@app.command(hidden=True)
+def night() -> None:
+    """Make a backup, and install a new release if the office wants it. The check in the morning reports a missing backup."""
+    with alone():
+        try:
+            backups.make_and_send()
+        except (Stop, OSError) as fault:
+            show(str(fault))
+        if settings.read(SERVER)["UPGRADE_AT_NIGHT"] == "yes":
+            _upgrade_and_tell()
+
+
+def _upgrade_and_tell() -> None:
+    try:
+        commit = releases.newer()
+        if commit is None or releases.was_left(commit):
+            return
+        releases.upgrade(commit)
+    except Stop as fault:
+        _tell("公约系统未能升级 · Gongyue was not upgraded", str(fault))
+        raise
+    name = releases.name_of(releases.CURRENT.resolve())
+    _tell(
+        "公约系统已升级 · Gongyue was upgraded",
+        f"正在运行 {name}。如有问题，可退回：sudo gongyue-server back\n"
+        f"{name} runs. If something is wrong with it, run: sudo gongyue-server back",
+    )
+
+
+def _tell(subject: str, text: str) -> None:
+    try:
+        mail.tell_operators(settings.read(), subject, text)
+    except Stop as fault:  # the log still gets what there was to tell
+        show(str(fault))
+
+
+def _end_if(faults: list[Stop]) -> None:
+    if faults:
+        sys.exit("".join(f"\n{fault}\n" for fault in faults))
+
+
+def main() -> None:
+    """Entry point of the command."""
+    if os.geteuid() != 0 and "--help" not in sys.argv:
+        sys.exit("请用 sudo 运行。 Run this with sudo.")
+    os.umask(0o022)
+    # An upgrade or a restoration must not stop half way because the terminal has lost its connection.
+    signal.signal(signal.SIGHUP, signal.SIG_IGN)
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    try:
+        app(prog_name="gongyue-server")
+    except (Stop, OSError) as fault:
+        sys.exit(str(fault))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,62 @@
+"""E-mail to those who look after the server. It needs neither the suite nor PostgreSQL, because it says when these fail."""
+
+import asyncio
+import ssl
+from collections.abc import Mapping
+from email.message import EmailMessage
+from email.utils import formatdate, make_msgid, parseaddr
+from urllib.parse import urlsplit
+
+from aiosmtplib import SMTPException
+
+from deploy.provider.by_mail import officers_in
+from deploy.small.settings import OFFICERS
+from deploy.small.system import Stop
+from shared.kernel.actor import Role
+from shared.kernel.association import ANY_SERVER
+from shared.mail import MailConnection
+from shared.settings import mail_server
+
+SECONDS = 30
+
+
+def operators(settings: Mapping[str, str]) -> list[str]:
+    """The addresses of the operators. If there is none, those of all officers, but never that of the authority."""
+    officers = officers_in(settings.get(OFFICERS, ""))
+    named = [address for address, roles in officers.items() if Role.OPERATOR in roles]
+    return named or [address for address, roles in officers.items() if Role.AUTHORITY not in roles]
+
+
+def tell_operators(settings: Mapping[str, str], subject: str, text: str) -> None:
+    """Send an e-mail to each operator. Raises Stop if one of them fails."""
+    faults = []
+    for address in operators(settings):
+        try:
+            send(settings, address, subject, text)
+        except Stop as fault:
+            faults.append(fault)
+    if faults:
+        raise faults[0]
+
+
+def send(settings: Mapping[str, str], to: str, subject: str, text: str) -> None:
+    """Send an e-mail with the mail account in ``settings``. Raises Stop."""
+    url, sender = settings["GONGYUE_PUBLIC_URL"], parseaddr(settings["NOTIFICATIONS_MAIL_FROM"])[1]
+    email = EmailMessage(policy=ANY_SERVER)
+    email["From"], email["To"], email["Subject"] = sender, to, subject
+    email["Date"], email["Auto-Submitted"] = formatdate(), "auto-generated"
+    email["Message-ID"] = make_msgid(domain=urlsplit(url).hostname)
+    email.set_content(f"{text}\n\n{url}\n")
+
+    async def deliver() -> None:
+        tls = ssl.create_default_context()
+        if authorities := settings.get("GONGYUE_CA_FILE"):
+            tls.load_verify_locations(authorities)
+        options = mail_server(settings["NOTIFICATIONS_SMTP_URL"])
+        async with MailConnection(timeout=SECONDS, tls_context=tls, **options) as server:
+            await server.sendmail(sender, [to], email.as_bytes())
+
+    try:
+        asyncio.run(deliver())
+    except (SMTPException, OSError, UnicodeError) as fault:
+        raise Stop("邮件未能发出：", "The e-mail was not sent:", fault) from fault

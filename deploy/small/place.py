@@ -1,0 +1,123 @@
+"""The place outside the server that keeps the backups: a folder on an SFTP server."""
+
+import asyncio
+from collections.abc import Awaitable, Callable, Mapping
+from dataclasses import asdict, dataclass, field, fields
+from pathlib import Path
+from typing import Self, TypeVar
+
+import asyncssh
+
+from deploy.small.system import Stop
+
+SECONDS = 30
+Result = TypeVar("Result")
+
+
+@dataclass(frozen=True, slots=True)
+class Place:
+    """A folder and the account for it. Only the server with ``host_key`` gets the password. All methods raise Stop."""
+
+    host: str
+    port: str
+    host_key: str
+    account: str
+    password: str = field(repr=False)
+    folder: str
+
+    @classmethod
+    def of(cls, settings: Mapping[str, str]) -> Self | None:
+        """The place in the settings of the server, if there is one."""
+        if not settings.get("SFTP_HOST"):
+            return None
+        return cls(*(settings[f"SFTP_{part.name.upper()}"] for part in fields(cls)))
+
+    def settings(self) -> dict[str, str]:
+        """The settings from which ``of`` makes this place."""
+        return {f"SFTP_{name.upper()}": value for name, value in asdict(self).items()}
+
+    def sizes(self) -> dict[str, int]:
+        """The names of the files, with their sizes."""
+
+        async def listing(sftp: asyncssh.SFTPClient) -> dict[str, int]:
+            return {str(one.filename): one.attrs.size or 0 for one in await sftp.readdir(".")}
+
+        return self._doing(listing)
+
+    def put(self, file: Path) -> None:
+        """Send a file. It gets its name when it is complete."""
+
+        async def sending(sftp: asyncssh.SFTPClient) -> None:
+            draft = f"{file.name}.part"
+            await sftp.put(file, draft, sparse=False)
+            if await sftp.getsize(draft) != size:
+                raise asyncssh.SFTPFailure("the file has arrived with another size")
+            await sftp.rename(draft, file.name)
+
+        size = file.stat().st_size
+        self._doing(sending)
+
+    def get(self, name: str, file: Path) -> None:
+        """Fetch the file ``name``."""
+        self._doing(lambda sftp: sftp.get(name, file, follow_symlinks=True, sparse=False))
+
+    def delete(self, *names: str) -> None:
+        """Delete files."""
+
+        async def deleting(sftp: asyncssh.SFTPClient) -> None:
+            for name in names:
+                await sftp.remove(name)
+
+        self._doing(deleting)
+
+    def _doing(self, job: Callable[[asyncssh.SFTPClient], Awaitable[Result]]) -> Result:
+        async def connected() -> Result:
+            async with (
+                asyncssh.connect(
+                    self.host,
+                    int(self.port),
+                    username=self.account,
+                    password=self.password,
+                    known_hosts=([asyncssh.import_public_key(self.host_key)], [], []),
+                    client_keys=None,
+                    config=None,
+                    connect_timeout=SECONDS,
+                    keepalive_interval=SECONDS,
+                ) as connection,
+                connection.start_sftp_client() as sftp,
+            ):
+                if not await sftp.isdir(self.folder):
+                    await sftp.makedirs(self.folder)
+                await sftp.chdir(self.folder)
+                return await job(sftp)
+
+        try:
+            return asyncio.run(connected())
+        except asyncssh.HostKeyNotVerifiable:
+            raise Stop(
+                f"{self.host} 的指纹已改变。若确实更换了该服务器，请运行：sudo gongyue-server change backups",
+                f"{self.host} has another fingerprint. If it was replaced, run: sudo gongyue-server change backups",
+            ) from None
+        except (asyncssh.Error, OSError) as fault:
+            raise _failed(self.host, fault) from fault
+
+
+def key_of(host: str, port: int) -> tuple[str, str]:
+    """The public key of an SFTP server, and its fingerprint. Raises Stop."""
+
+    async def asking() -> asyncssh.SSHKey | None:
+        async with asyncio.timeout(SECONDS):
+            return await asyncssh.get_server_host_key(host, port, config=None)
+
+    try:
+        key = asyncio.run(asking())
+    except (asyncssh.Error, OSError, UnicodeError) as fault:
+        raise _failed(host, fault) from fault
+    if key is None:
+        raise _failed(host, ValueError("it has no key"))
+    return key.export_public_key().decode().strip(), key.get_fingerprint()
+
+
+def _failed(host: str, fault: Exception) -> Stop:
+    said = str(fault) or type(fault).__name__
+    return Stop(f"无法使用备份服务器 {host}：", f"The backup server {host} cannot be used:", said)

@@ -1,0 +1,212 @@
+"""Replaces the data on this server by those of a backup. If that fails, all stays as it was."""
+
+import shutil
+import tarfile
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from io import BytesIO
+from pathlib import Path, PurePosixPath
+from tempfile import TemporaryDirectory
+from zipfile import BadZipFile, ZipFile
+
+from rich.filesize import decimal
+
+from deploy.small import answers, backups, releases, settings
+from deploy.small.asking import ask
+from deploy.small.place import Place
+from deploy.small.system import (
+    ADMINISTRATOR,
+    BACKUPS,
+    KEYS,
+    SERVICE,
+    Stop,
+    as_administrator,
+    attempt,
+    run,
+    say,
+    show,
+)
+
+ENCRYPTED = b"age-encryption.org/"
+DATABASES = [settings.database_of(service) for service in settings.SERVICES]
+
+
+def restore(file: Path | None, env: Path | None, sign_in: Path | None, *, other_keys: bool) -> None:
+    """Restore ``file``, or a backup that the person chooses. Raises Stop.
+
+    ``env`` and ``sign_in``: the files of a deployment in containers. ``other_keys``: as for ``gongyue restore``.
+    """
+    # PostgreSQL's account must read the file, and /tmp can be in the memory.
+    with TemporaryDirectory(dir="/var/tmp") as name:
+        folder = Path(name)
+        fetched = _fetch(file, folder / "fetched")
+        data = _decrypted(fetched, folder / "backup.zip")
+        saved, keys = _entries(data)
+        saved = settings.parsed(env.read_text(errors="replace")) if env else saved
+        keys = sign_in.read_bytes() if sign_in else keys
+        for path in (folder, data):
+            shutil.chown(path, ADMINISTRATOR)
+        if not ask(
+            "本服务器现有的数据将被该备份取代。是否继续？",
+            "This backup replaces the data that this server has. Go on?",
+            answers.is_yes,
+        ):
+            raise Stop("未作任何更改。", "Nothing was changed.")
+        _save_what_is_here()
+        here = settings.read()
+        is_new = bool(saved) and not settings.is_same_installation(here, saved)
+        wanted = settings.taken_over(here, saved) if is_new else here
+        files = _files_in(keys) if is_new else {}
+        with _set_aside():
+            as_administrator("restore", data, *["--other-keys"] * other_keys, settings=wanted)
+            _write_keys(files)
+            settings.write(wanted)
+    releases.start()
+
+
+def _fetch(file: Path | None, copy: Path) -> Path:
+    if file is not None:
+        return Path(shutil.copyfile(file, copy))
+    place, sizes = Place.of(settings.read(settings.SERVER)), {}
+    try:
+        sizes = place.sizes() if place else {}
+    except Stop as fault:
+        show(str(fault))
+    for own in BACKUPS.glob("*.zip"):  # these need no password
+        sizes.pop(f"{own.name}.age", None)
+        sizes[own.name] = own.stat().st_size
+    name = _chosen({name: sizes[name] for name in sorted(sizes) if backups.NAME.fullmatch(name)})
+    if place and name.endswith(".age"):
+        place.get(name, copy)
+        return copy
+    return _fetch(BACKUPS / name, copy)
+
+
+def _chosen(sizes: Mapping[str, int]) -> str:
+    if not sizes:
+        raise Stop("没有找到备份。", "No backup was found.")
+    names = {str(number): name for number, name in enumerate(sizes, 1)}
+    for number, name in names.items():
+        is_own = f"-{backups.mark()}." in name
+        origin = "本服务器 this server" if is_own else "另一台服务器 another server"
+        show(f"{number:>3}  {name}  {decimal(sizes[name])}  {origin}")
+
+    def read(typed: str) -> str:
+        if answers.plain(typed) not in names:
+            raise Stop("请输入左侧的编号。", "Type one of the numbers on the left.")
+        return names[answers.plain(typed)]
+
+    return ask("恢复哪一份？请输入编号。", "Which one? Type its number.", read)
+
+
+def _decrypted(file: Path, plain: Path) -> Path:
+    with file.open("rb") as opened:
+        if opened.read(len(ENCRYPTED)) != ENCRYPTED:
+            return file.rename(plain)
+
+    def opened_with(typed: str) -> Path:
+        command = ("age", "--decrypt", "--identity", "-", "--output", plain, file)
+        said = attempt(*command, given=answers.secret_of(typed))
+        if "malformed" in said.stderr:
+            raise Stop("密码中有一处输错。", "The password has a typing mistake.")
+        if "no identity matched" in said.stderr:
+            raise Stop(
+                "这是其他备份的密码。请使用制作该备份时的那张纸。",
+                "This is the password of other backups. Use the sheet from the time of this one.",
+            )
+        if said.returncode:
+            raise OSError(f"文件已损坏。 The file is damaged.\n{said.stderr}")
+        return plain
+
+    return ask(
+        "请输入纸上的备份密码。", "Type the password of the backup from your sheet.", opened_with
+    )
+
+
+def _entries(data: Path) -> tuple[dict[str, str], bytes]:
+    """The settings and the keys of sign-in in a backup. One of ``gongyue backup`` has neither."""
+    try:
+        with ZipFile(data) as archive:
+            if backups.SETTINGS not in archive.namelist():
+                return {}, b""
+            saved = settings.parsed(archive.read(backups.SETTINGS).decode())
+            return saved, archive.read(backups.SIGN_IN)
+    except BadZipFile:
+        raise Stop("文件不完整，或不是备份。", "The file is incomplete, or no backup.") from None
+
+
+def _save_what_is_here() -> None:
+    try:
+        file = backups.make()
+    except (Stop, OSError) as fault:  # damaged data are a reason to restore
+        show(str(fault))
+        if not ask(
+            "现有数据未能备份。仍然继续？",
+            "The present data were not saved. Go on?",
+            answers.is_yes,
+        ):
+            raise
+    else:
+        say(f"现有数据已存入 {file}", f"The present data are saved in {file}")
+
+
+@contextmanager
+def _set_aside() -> Iterator[None]:
+    """Stop the suite, and let the block fill new databases. If it fails, the suite goes on with the former ones."""
+    run("systemctl", "stop", "gongyue")
+    try:
+        _drop("_aside")
+        _rename("", "_aside")
+        try:
+            yield
+        except BaseException:
+            _drop("")
+            _rename("_aside", "")
+            raise
+    except BaseException:
+        run("systemctl", "start", "gongyue")
+        raise
+    _drop("_aside")
+
+
+def _rename(old: str, new: str) -> None:
+    """Change the endings of all names in one transaction. After a restoration that was killed, some can be missing."""
+    present = _sql("SELECT datname FROM pg_database").split()
+    names = [name for name in DATABASES if name + old in present]
+    _sql(";".join(f"ALTER DATABASE {name}{old} RENAME TO {name}{new}" for name in names))
+
+
+def _drop(ending: str) -> None:
+    for name in DATABASES:
+        _sql(f"DROP DATABASE IF EXISTS {name}{ending} WITH (FORCE)")
+
+
+def _sql(statements: str) -> str:
+    return run("psql", "-AtX", "--command", statements, account=ADMINISTRATOR, settings={})
+
+
+def _files_in(keys: bytes) -> dict[Path, bytes]:
+    """The files of ``sign-in.tar``, by their places here."""
+    if not keys:
+        return {}
+    files = {}
+    try:
+        with tarfile.open(fileobj=BytesIO(keys)) as tar:
+            for entry in tar:
+                parts = PurePosixPath(entry.name).parts
+                is_key = entry.isfile() and parts[0] == KEYS.name and ".." not in parts
+                if is_key and (content := tar.extractfile(entry)):
+                    files[KEYS.joinpath(*parts[1:])] = content.read()
+    except tarfile.TarError as fault:
+        raise Stop("sign-in.tar 已损坏。", "sign-in.tar is damaged.") from fault
+    return files
+
+
+def _write_keys(files: Mapping[Path, bytes]) -> None:
+    if files:
+        shutil.rmtree(KEYS)
+    for file, content in files.items():
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_bytes(content)
+    run("chown", "--recursive", f"{SERVICE}:", KEYS)
+    run("chmod", "--recursive", "go=", KEYS)

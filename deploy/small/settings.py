@@ -1,0 +1,105 @@
+"""The two files with settings. They have the form of the file ``.env`` of Docker Compose."""
+
+import os
+import secrets
+from collections.abc import Mapping
+from io import StringIO
+from pathlib import Path
+
+from dotenv import dotenv_values
+
+SUITE = Path("/etc/gongyue/env")
+"""The environment of ``gongyue serve``."""
+
+SERVER = Path("/etc/gongyue/server")
+"""Backups and upgrades. The process that serves does not get these, so it cannot delete a backup."""
+
+SERVICES = ("membership", "cases", "amendments", "notifications")
+DRAWN_KEYS = ("CASES_RECEIPT_KEY", "NOTIFICATIONS_WEBHOOK_KEYS", "NOTIFICATIONS_LOG_KEYS")
+OFFICERS = "GONGYUE_OFFICERS"
+
+_OURS = tuple(f"{name.upper()}_" for name in ("gongyue", *SERVICES))
+_OF_A_MACHINE = (
+    *("_DATABASE_URL", "_DATABASE_PASSWORD", "_ADMINISTRATOR_URL", "_POOL_SIZE"),
+    *("_BROKER_URL", "_BROKER_PASSWORD", "_MANAGEMENT_URL"),
+    *("GONGYUE_PORT", "_CA_FILE", "_ENVIRONMENT", "_TEST_CLOCK"),
+)
+_JUST_TRIED = ("GONGYUE_PUBLIC_URL", "NOTIFICATIONS_SMTP_URL", "NOTIFICATIONS_MAIL_FROM")
+
+
+def parsed(text: str) -> dict[str, str]:
+    """The settings in the text of a file."""
+    values = dotenv_values(stream=StringIO(text.removeprefix("\ufeff")), interpolate=False)
+    return {name: value or "" for name, value in values.items()}
+
+
+def text_of(settings: Mapping[str, str]) -> str:
+    """The text of a file, which systemd, Compose and ``parsed`` read alike."""
+
+    def quoted(value: str) -> str:
+        if "'" not in value and "\\" not in value:
+            return f"'{value}'"
+        return '"' + value.replace("\\", "\\\\").replace('"', '\\"') + '"'
+
+    return "".join(f"{name}={quoted(value)}\n" for name, value in settings.items())
+
+
+def read(file: Path = SUITE) -> dict[str, str]:
+    """The settings in a file. A missing file has none."""
+    return parsed(file.read_text(encoding="utf-8")) if file.exists() else {}
+
+
+def write(settings: Mapping[str, str], file: Path = SUITE) -> None:
+    """Replace a file at once, so that a power cut leaves the old or the new one. Only root can read it."""
+    if settings == read(file):  # keeps the comments in it
+        return
+    file.parent.mkdir(mode=0o700, exist_ok=True)
+    draft = file.with_suffix(".new")
+    draft.touch(mode=0o600)
+    with draft.open("w", encoding="utf-8") as opened:
+        opened.write(text_of(settings))
+        opened.flush()
+        os.fsync(opened.fileno())
+    draft.replace(file)
+
+
+def completed(settings: Mapping[str, str]) -> dict[str, str]:
+    """``settings`` with all that nobody is asked for: production, the databases, and new keys."""
+    ours = {"GONGYUE_ENVIRONMENT": "production", "GONGYUE_BROKER_URL": ""}
+    ours |= {name: secrets.token_hex(32) for name in DRAWN_KEYS}
+    for service in SERVICES:
+        name, password = database_of(service), secrets.token_hex(32)
+        url = f"postgresql+asyncpg://{name}:{password}@127.0.0.1/{name}"
+        ours |= {f"{service.upper()}_DATABASE_URL": url, f"{service.upper()}_POOL_SIZE": "5"}
+    return {**ours, **settings}
+
+
+def database_of(service: str) -> str:
+    """The name of the database of a service, and of its user."""
+    return f"gongyue_{service}"
+
+
+def portable(settings: Mapping[str, str]) -> dict[str, str]:
+    """The settings that belong to the association, and move with its data."""
+    return {
+        name: value
+        for name, value in settings.items()
+        if value and name.startswith(_OURS) and not name.endswith(_OF_A_MACHINE)
+    }
+
+
+def is_same_installation(here: Mapping[str, str], saved: Mapping[str, str]) -> bool:
+    """Whether a backup with the settings ``saved`` was made here. Keys may have been added since."""
+    name = "CASES_RECEIPT_KEY"
+    return saved.get(name, "").partition(",")[0] in here[name].split(",")
+
+
+def taken_over(here: Mapping[str, str], saved: Mapping[str, str]) -> dict[str, str]:
+    """The settings of a new server that goes on with the data of another one.
+
+    Address and mail account stay, because the installer has just tried them. So do the officers whom it was told.
+    """
+    taken = {name: value for name, value in portable(saved).items() if name not in _JUST_TRIED}
+    entries = f"{here.get(OFFICERS, '')},{saved.get(OFFICERS, '')}".split(",")
+    officers = {entry.split()[0].lower(): entry.strip() for entry in entries if entry.strip()}
+    return {**here, **taken, OFFICERS: ", ".join(officers.values())}

@@ -1,0 +1,98 @@
+"""Data that come from elsewhere: from commit 1e62f0d, and through the commands that a deployment in containers has."""
+
+import asyncio
+import subprocess
+import sys
+from collections.abc import Mapping
+from pathlib import Path
+from zipfile import ZipFile
+
+import httpx
+
+from deploy.embedded.caller import Caller
+from deploy.embedded.member_list import invented_member_list
+from deploy.issuer import DevelopmentIssuer
+from deploy.small import settings
+from shared.kernel.actor import Role
+from shared.settings import OWN_ISSUER
+from tests.architecture.source_code import ROOT
+from tests.support.eventually import eventually
+from tests.support.ports import free_port
+from tests.support.postgres import TestPostgres
+from tests.support.releases import release_of
+
+CSV = {"Content-Type": "text/csv"}
+COMMAND = (sys.executable, "-m", "deploy.cli")
+
+
+async def gongyue(*arguments: str | Path, code: Path = ROOT, env: Mapping[str, str]) -> None:
+    """Run a command of the release in the folder ``code``."""
+    process = await asyncio.create_subprocess_exec(
+        *COMMAND, *arguments, cwd=code, env=env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
+    )
+    said, _ = await process.communicate()
+    assert process.returncode == 0, said.decode()
+
+
+async def backup_of_release(folder: Path, members: int) -> tuple[Path, dict]:
+    """A backup that commit 1e62f0d has made of so many members, and its register.
+
+    The one in ``tests/released`` is that of an example, whose clock was advanced.
+    """
+    code = release_of("1e62f0d", folder)
+    data, file, port = folder / "data", folder / "1e62f0d.zip", str(free_port())
+    process = await asyncio.create_subprocess_exec(
+        *COMMAND,
+        "up",
+        "--data",
+        data,
+        "--port",
+        port,
+        cwd=code,
+        stdout=subprocess.DEVNULL,
+        stderr=subprocess.DEVNULL,
+    )
+    try:
+        async with httpx.AsyncClient(base_url=f"http://127.0.0.1:{port}", timeout=60) as http:
+
+            async def count() -> list[int]:
+                try:
+                    return [(await http.get("/v1/register")).json()["members_count"]]
+                except httpx.TransportError:
+                    return []
+
+            async def has_all() -> bool:
+                return await count() == [members]
+
+            await eventually(count, within=180)
+            key = data / "keys" / "issuer.json"
+            issuer = DevelopmentIssuer(key, issuer=OWN_ISSUER, environment="development")
+            registrar = Caller(http, issuer.token(sub="dev:registrar", roles=[Role.REGISTRAR]))
+            rows = invented_member_list(members, seed=2)
+            await registrar.post("/v1/imports", content=rows, headers=CSV, expect=202)
+            await eventually(has_all)
+            register = await registrar.get("/v1/register")
+            await gongyue("backup", "--data", data, file, code=code, env={"PATH": "/usr/bin:/bin"})
+    finally:
+        process.terminate()
+        await process.wait()
+        server = data / "postgres"
+        if server.is_symlink():  # the files are in another folder if the test runs as root
+            await asyncio.to_thread(subprocess.run, ["rm", "-rf", server.resolve()], check=True)
+    return file, register
+
+
+async def through_another_deployment(file: Path, postgres: TestPostgres) -> Path:
+    """Restore a backup of a small server on another PostgreSQL, and back that up. Returns the folder with the three files."""
+    with ZipFile(file) as archive:
+        archive.extractall(file.parent, [n for n in archive.namelist() if n.startswith("server/")])
+    folder = file.parent / "server"
+    env = settings.read(folder / ".env") | {
+        f"{name.upper()}_DATABASE_URL": postgres.server.url(name, name)
+        for name in settings.SERVICES
+    }
+    env["GONGYUE_DATABASE_ADMINISTRATOR_URL"] = postgres.server.url().replace("+asyncpg", "")
+    await asyncio.to_thread(postgres.server.drop_databases, settings.SERVICES)
+    await gongyue("restore", file, env=env)
+    await gongyue("backup", folder / "backup.zip", env=env)
+    return folder

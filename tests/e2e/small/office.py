@@ -1,0 +1,197 @@
+"""Somebody who has a new server and one page of the manual."""
+
+import asyncio
+import re
+import shutil
+import time
+from collections.abc import AsyncIterator, Callable, Sequence
+from contextlib import asynccontextmanager
+
+import httpx
+from pyotp import TOTP
+
+from deploy.embedded.caller import Caller
+from deploy.portal.sign_in import TOKEN
+from tests.architecture.source_code import ROOT
+from tests.e2e.small.published import Published
+from tests.support.bare import backup_place
+from tests.support.bare.backup_place import BackupPlace
+from tests.support.bare.server import HOST, BareServer
+from tests.support.eventually import eventually
+from tests.support.mailbox import Mailbox, mailbox
+
+LI, WANG = "li@association.cn", "wang@association.cn"
+MAIL_HOST, MAIL_PASSWORD = "smtp.association.cn", "授权#码/a@b"
+PUBLISHED = "/srv/published.git"
+
+Answer = str | Callable[[str], str] | None
+"""What to type, or how it follows from the screen. None: the connection breaks."""
+
+Dialogue = Sequence[tuple[str, Answer]]
+"""For each prompt: words that must stand before it, and the answer."""
+
+
+def commands_in(page: str) -> list[str]:
+    """The commands on a page of the manual, in blocks and in the text."""
+    text = (ROOT / "docs" / page).read_text(encoding="utf-8")
+    return ["".join(found) for found in re.findall(r"^(sudo .*)$|`(sudo [^`]*)`", text, re.M)]
+
+
+def zone_at_noon() -> str:
+    """A time zone in which e-mail does not wait for the morning, and no timer of the server is due."""
+    return f"Etc/GMT{time.gmtime().tm_hour - 12:+}"
+
+
+class Office:
+    """``untried``: the commands of the page that were not typed yet. ``sheet``: the password of the backups."""
+
+    def __init__(self, page: str, server: BareServer, mails: Mailbox, published: Published) -> None:
+        self.server, self.mails = server, mails
+        self._commands, self._published = commands_in(page), published
+        self.untried = set(self._commands)
+        self.sheet = ""
+        self.http = server.client(follow_redirects=True)
+
+    async def types(self, words: str, dialogue: Dialogue = (), *, status: int = 0) -> str:
+        """Type the command of the page that matches ``words``. Returns what the screen shows."""
+        (command,) = {line for line in self._commands if re.search(words, line)}
+        self.untried.discard(command)
+        return await self.run(command.replace("ADDRESS", PUBLISHED), dialogue, status=status)
+
+    async def run(self, command: str, dialogue: Dialogue = (), *, status: int = 0) -> str:
+        """Type any command."""
+        return await asyncio.to_thread(self._talk, command, dialogue, status)
+
+    def _talk(self, command: str, dialogue: Dialogue, status: int) -> str:
+        with self.server.start(f"exec 2>&1; {command}") as process:
+            assert process.stdin
+            assert process.stdout
+            screen = ""
+            for words, answer in dialogue:
+                new = ""
+                while not re.search(r"(^|\n)(\[.*\] )?> $", new[-200:]):
+                    letter = process.stdout.read(1)
+                    assert letter, f"no question with {words!r} after:\n{screen}{new}"
+                    new += letter
+                screen += new
+                assert words in new, screen
+                if answer is not None:
+                    process.stdin.write(f"{answer(new) if callable(answer) else answer}\n")
+                    process.stdin.flush()
+            process.stdin.close()
+            screen += process.stdout.read()
+            assert process.wait() == status, screen
+        return screen
+
+    async def publish(self, name: str) -> None:
+        """Let the repository have this release as its newest commit."""
+        await self.run(f"sudo git -C {PUBLISHED} branch -f main {self._published.commits[name]}")
+
+    async def runs(self) -> str:
+        """The name of the release whose process serves."""
+        pid = await self.run("systemctl show --value --property MainPID gongyue")
+        line = await self.run(f"cat /proc/{pid.strip()}/cmdline")
+        (name,) = (name for name, commit in self._published.commits.items() if commit in line)
+        return name
+
+    def mail_account(self, password: str = MAIL_PASSWORD) -> Dialogue:
+        """The answers about the mailbox."""
+        return [
+            ("From which address", "office@association.cn"),
+            ("SMTP", MAIL_HOST),
+            ("signs in there", ""),
+            ("password", password),
+        ]
+
+    def number(self) -> Dialogue:
+        """The number from the e-mail that has just arrived."""
+        return [("Type its number", lambda _: str(self.mails.to(LI)[-1]["Subject"])[:6])]
+
+    def place(self, password: str = backup_place.PASSWORD) -> Dialogue:
+        """The answers about the place for backups."""
+        return [
+            ("SFTP", backup_place.HOST),
+            ("SHA256:", backup_place.ACCOUNT),
+            ("password", password),
+            ("folder", ""),
+        ]
+
+    def printing(self) -> Dialogue:
+        """Copy the password of the backups from the screen."""
+
+        def last_group(screen: str) -> str:
+            (self.sheet,) = re.findall(r"^    (\w{6} .*)$", screen, re.MULTILINE)
+            return self.sheet.split()[-1]
+
+        return [("shown only once", last_group)]
+
+    async def sign_in(self, officer: str, app: TOTP | None = None) -> tuple[Caller, TOTP]:
+        """Sign in with the authenticator ``app``, or set one up."""
+        self.http.cookies.clear()
+        form = (await self.http.get("/sign-in?to=/zh/")).url
+        await self.http.post(form, data={"address": officer})
+        code = str(self.mails.to(officer)[-1]["Subject"])[:9]
+        page = await self.http.post(form, data={"code": code})
+        secrets = re.findall("<code>([A-Z2-7]{32})</code>", page.text)
+        assert len(secrets) == (app is None), "only the first sign-in sets up an app"
+        # An app's number counts once, and the one of the next half minute counts already.
+        later = 30 if app else 0
+        app = app or TOTP(secrets[0])
+        home = await self.http.post(form, data={"number": app.at(int(time.time()) + later)})
+        assert (home.status_code, home.url.path) == (200, "/zh/"), home.text
+        return Caller(self.http, self.http.cookies[TOKEN]), app
+
+    async def kill(self) -> None:
+        """Kill the process, and wait until systemd has started another one."""
+        await self.run("sudo systemctl kill --signal KILL gongyue")
+        await self.is_up()
+
+    async def is_up(self) -> None:
+        """Wait until the suite is ready."""
+
+        async def is_ready() -> bool:
+            try:
+                return (await self.http.get("/readyz")).is_success
+            except httpx.TransportError:
+                return False
+
+        await eventually(is_ready, within=120)
+
+
+@asynccontextmanager
+async def new_office(
+    page: str, published: Published, release: str, place: BackupPlace
+) -> AsyncIterator[Office]:
+    """An office that has typed the first two lines of ``page``, while ``release`` was the newest."""
+
+    def lets_in(_mechanism: str, user: bytes, password: bytes) -> bool:
+        return (user, password) == (b"office@association.cn", MAIL_PASSWORD.encode())
+
+    with BareServer(published.packages(), published.locks()) as server:
+        place.serve(server)
+        shutil.copytree(published.folder / ".git", server.root / PUBLISHED.lstrip("/"))
+        options = {"auth_callback": lets_in, "auth_require_tls": False}
+        tls, listener = server.authority.serving(MAIL_HOST), server.listen(MAIL_HOST, 465)
+        async with mailbox(tls=tls, listener=listener, **options) as mails:
+            office = Office(page, server, mails, published)
+            await office.types("apt-get")
+            await office.run(f"sudo git -C {PUBLISHED} config core.bare true")
+            await office.run(f"sudo git -C {PUBLISHED} symbolic-ref HEAD refs/heads/main")
+            await office.publish(release)
+            await office.types("git clone")
+            async with office.http:
+                yield office
+
+
+def first_answers(office: Office) -> Dialogue:
+    """The answers of somebody who makes no mistake."""
+    return [
+        ("host name", HOST),
+        ("Your e-mail address", LI),
+        ("second officer", ""),
+        *office.mail_account(),
+        *office.number(),
+        *office.place(),
+        *office.printing(),
+        ("at night", "是"),
+    ]

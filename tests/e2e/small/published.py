@@ -1,0 +1,70 @@
+"""The repository from which servers get Gongyue, with the releases that the story needs."""
+
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from deploy.declared import services
+from tests.architecture.source_code import FLOORS, ROOT
+from tests.support.releases import next_release
+
+LOCK, BUILD = "deploy/docker/requirements.lock", "deploy/small/build"
+NEVER_READY = 'import sys, time\nif "serve" in sys.argv:\n    time.sleep(3600)\n'
+
+
+class Published:
+    """``commits`` by name, each after the one before:
+
+    ``first``: the first commit with the installer. ``today``: this code. ``broken``: migrates, and is never ready.
+    """
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+        folder.mkdir()
+        added = self._git("-C", ROOT, "log", "--diff-filter=A", "--format=%H", "--", BUILD).split()
+        if not added:
+            pytest.skip("this clone has no released commit")
+        self._git("init", "--initial-branch=work")
+        source = ("--upload-pack=git -c uploadpack.allowAnySHA1InWant=true upload-pack", ROOT)
+        self._git("fetch", "--depth=1", *source, added[-1])
+        self._git("reset", "--hard", added[-1])
+        self.commits = {"first": added[-1]}
+        for floor in FLOORS:
+            shutil.rmtree(folder / floor)
+            shutil.copytree(ROOT / floor, folder / floor)
+        self._release("today", "90.0.0")
+        for floor in FLOORS:
+            shutil.rmtree(folder / floor)
+        next_release(services(), folder)
+        cli = folder / "deploy" / "cli.py"
+        cli.write_text(NEVER_READY + cli.read_text())
+        self._release("broken", "90.1.0")
+
+    def locks(self) -> list[str]:
+        """What the releases need from pip."""
+        return [self._git("show", f"{commit}:{LOCK}") for commit in self.commits.values()]
+
+    def packages(self) -> set[str]:
+        """What the manual and the releases need from apt."""
+        scripts = "\n".join(self._git("show", f"{c}:{BUILD}") for c in self.commits.values())
+        return {"git", *" ".join(re.findall(r"^packages='(.*)'", scripts, re.MULTILINE)).split()}
+
+    def _release(self, name: str, number: str) -> None:
+        file = self.folder / "shared" / "__init__.py"
+        file.write_text(re.sub(r'VERSION = ".*"', f'VERSION = "{number}"', file.read_text()))
+        self._git("add", "--all")
+        author = ("-c", "user.name=Test", "-c", "user.email=test@gongyue.example")
+        self._git(
+            *author, "commit", "--no-gpg-sign", "--no-verify", "--message", f"Release {number}"
+        )
+        self.commits[name] = self._git("rev-parse", "HEAD").strip()
+
+    def _git(self, *arguments: str | Path) -> str:
+        done = subprocess.run(
+            ["git", *arguments], cwd=self.folder, capture_output=True, text=True, check=False
+        )
+        assert done.returncode == 0, done.stderr
+        return done.stdout

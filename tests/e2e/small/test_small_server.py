@@ -1,0 +1,257 @@
+"""The two pages about one small server, word by word, on bare Debian servers with 1 GB of memory."""
+
+import asyncio
+import re
+from collections import Counter
+from pathlib import Path
+
+import pytest
+from pyotp import TOTP
+
+from deploy.embedded.caller import Caller, if_match
+from deploy.embedded.member_list import invented_member_list
+from tests.architecture.source_code import ROOT
+from tests.e2e.small.earlier import CSV, backup_of_release, through_another_deployment
+from tests.e2e.small.office import (
+    LI,
+    MAIL_PASSWORD,
+    WANG,
+    Office,
+    commands_in,
+    first_answers,
+    new_office,
+    zone_at_noon,
+)
+from tests.e2e.small.published import Published
+from tests.support.bare.backup_place import BackupPlace
+from tests.support.bare.server import HOST
+from tests.support.eventually import eventually
+from tests.support.postgres import TestPostgres
+
+ENGLISH, CHINESE = "small-server.md", "small-server.zh-CN.md"
+MEMBERS = 300
+NIGHT, MORNING = "sudo systemctl start gongyue-night", "sudo systemctl start gongyue-morning"
+AGREES = ("Go on?", "yes")
+
+
+def test_both_pages_have_the_same_commands():
+    assert commands_in(CHINESE) == commands_in(ENGLISH)
+    assert len(commands_in(ENGLISH)) > 10
+
+
+@pytest.mark.timeout(2400)
+async def test_an_office_installs_a_server_loses_it_and_goes_on_with_another(
+    tmp_path: Path, postgres: TestPostgres
+):
+    published = Published(tmp_path / "published")
+    with BackupPlace(tmp_path / "place") as place:
+        async with new_office(ENGLISH, published, "today", place) as office:
+            await install_with_mistakes(office)
+            officer, app = await office.sign_in(LI)
+            await kill_during_an_import(office, officer)
+            await kill_during_a_circular(office, officer)
+            await change_every_answer(office, place)
+            await miss_a_backup(office, place)
+            saved = kept_by(office, tmp_path)
+            await get_a_release_that_is_never_ready(office)
+            await office.types("journalctl")
+            register, sheet, untried = await state_of(office), office.sheet, office.untried
+        async with new_office(CHINESE, published, "first", place) as office:
+            office.server.put("/etc/gongyue/env", f"GONGYUE_ZONE={zone_at_noon()}\n")
+            assert "完成。" in await office.types("/install", first_answers(office))
+            await restore_a_backup_of_1e62f0d(office, tmp_path)
+            await upgrade_and_go_back(office)
+            await restore_the_lost_server(office, sheet, register, app)
+            await come_from_containers(office, await through_another_deployment(saved, postgres))
+            assert await state_of(office) == register
+            assert untried & office.untried == set()
+
+
+async def state_of(office: Office) -> tuple[int, str]:
+    register = await Caller(office.http).get("/v1/register")
+    return register["members_count"], register["register_head"]
+
+
+def kept_by(office: Office, folder: Path) -> Path:
+    """A copy of the last backup on the server's own disk."""
+    last = max((office.server.root / "var/backups/gongyue").glob("*.zip"))
+    (folder / last.name).write_bytes(last.read_bytes())
+    return folder / last.name
+
+
+async def install_with_mistakes(office: Office) -> None:
+    begun = [("host name", "47.93.1.2"), ("IP address", f"https://{HOST}/"), ("Your e-mail", None)]
+    await office.types("/install", begun, status=1)
+    await office.run(f"echo GONGYUE_ZONE={zone_at_noon()} | sudo tee --append /etc/gongyue/env")
+    people = [("Your e-mail address", LI), ("second officer", WANG)]
+    screen = await office.types(
+        "/install",
+        [
+            *people,
+            *office.mail_account("wrong"),
+            ("The e-mail was not sent", LI),
+            *people[1:],
+            *office.mail_account(),
+            *office.number(),
+            *office.place("wrong"),
+            ("cannot be used", office.place()[0][1]),
+            *office.place()[1:],
+            *office.printing(),
+            ("at night", ""),
+        ],
+    )
+    assert f"Done. Open https://{HOST} and sign in." in screen
+    assert (await office.http.get("/metrics")).status_code == 404
+    assert '"1"' in await office.run("apt-config dump APT::Periodic::Unattended-Upgrade")
+    places = "/etc/gongyue /var/backups/gongyue /var/lib/gongyue"
+    assert await office.run(f"sudo find {places} -maxdepth 0 -perm /go=rwx") == ""
+    secret = [("", office.sheet.replace(" ", ""))]  # as input, because commands are logged
+    await office.run(f"printf '> '; sudo grep -rqf - {places} /var/log", secret, status=1)
+
+
+async def kill_during_an_import(office: Office, officer: Caller) -> None:
+    rows = invented_member_list(MEMBERS)
+    job = await officer.post("/v1/imports", content=rows, headers=CSV, expect=202)
+
+    async def written() -> int:
+        return (await state_of(office))[0]
+
+    async def is_done() -> bool:
+        return (await officer.get(f"/v1/imports/{job['id']}"))["status"] == "done"
+
+    # The process stands still until it is killed, so the import cannot end meanwhile.
+    stop = "pid=$(systemctl show --value --property MainPID gongyue); read _; sudo kill -STOP $pid"
+    with office.server.start(stop) as stopping:
+        await eventually(written)
+        await asyncio.to_thread(stopping.communicate, "\n")
+    count = "sudo -u postgres -i psql -At gongyue_membership -c 'SELECT count(*) FROM members'"
+    assert 0 < int(await office.run(count)) < MEMBERS
+    await office.kill()
+    await eventually(is_done, within=120)
+    assert await written() == MEMBERS
+
+
+async def kill_during_a_circular(office: Office, officer: Caller) -> None:
+    def copies() -> Counter:
+        mails = (mail for mail in office.mails.received if "年度会议" in mail["Subject"])
+        return Counter((mail["To"], mail["Message-ID"]) for mail in mails)
+
+    async def some_have_it() -> bool:
+        return bool(copies())
+
+    async def all_have_it() -> bool:
+        return len({address for address, _ in copies()}) == MEMBERS
+
+    body = {"category": "regulation", "title": {"zh": "年度会议"}, "body": {"zh": "请准时出席。"}}
+    draft = await officer.post("/v1/circulars", {**body, "audience": {"kind": "all"}}, expect=201)
+    office.mails.seconds = 5
+    await officer.post(f"/v1/circulars/{draft['id']}/issue", headers=if_match(draft))
+    await eventually(some_have_it)
+    await office.run("sudo systemctl kill --signal KILL gongyue")
+    assert not await all_have_it()
+    office.mails.seconds = 0
+    await office.is_up()
+    await eventually(all_have_it, within=300)
+    assert len(copies()) == MEMBERS, "a second copy has the Message-ID of the first"
+
+
+async def change_every_answer(office: Office, place: BackupPlace) -> None:
+    await office.types("change address", [("host name", "")])
+    await office.types("change mail", [*office.mail_account(MAIL_PASSWORD), *office.number()])
+    officers = f"{LI} secretary registrar operator， {WANG} mediator"
+    await office.types("change officers", [("all officers", f"{LI} boss"), ("be read", officers)])
+    await office.types("change authority", [("authority", f"CASES_AUTHORITY_KEY={'ab' * 32}")])
+    assert (await Caller(office.http).get("/v1/oversight-reports/key"))[
+        "authority_key"
+    ] == "ab" * 32
+    first_sheet = office.sheet
+    await office.types("change password", office.printing())
+    assert office.sheet != first_sheet
+    place.change_key()
+    assert "another fingerprint" in await office.types("server backup", status=1)
+    await office.types("change backups", office.place())
+    await office.types("change upgrades", [("at night", "yes")])
+
+
+async def miss_a_backup(office: Office, place: BackupPlace) -> None:
+    timers = await office.run("systemctl list-timers --no-legend 'gongyue-*'")
+    assert sorted(re.findall(r"gongyue-(\w+)\.service", timers)) == ["morning", "night"]
+    place.on = False
+    await office.run(NIGHT)
+    await office.run(MORNING, status=1)
+    warning = office.mails.to(LI)[-1]
+    assert "The last backup has not left this server" in warning.get_content()
+    place.on = True
+    before = set(place.files.glob("gongyue/*"))
+    await office.run(NIGHT)
+    (sent,) = set(place.files.glob("gongyue/*")) - before
+    assert b"membership/" not in sent.read_bytes(), "a zip file shows the names in it"
+    await office.run(MORNING)
+    assert office.mails.to(LI)[-1] is warning
+    assert "All is well" in await office.types("server check")
+
+
+async def get_a_release_that_is_never_ready(office: Office) -> None:
+    await office.publish("broken")
+    await office.run(NIGHT, status=1)
+    told = office.mails.to(LI)[-1]
+    assert re.search(r"90\.1\.0 .* has not started, so 90\.0\.0 .* runs on", told.get_content())
+    assert await office.runs() == "today"
+    assert (await state_of(office))[0] == MEMBERS
+
+
+async def restore_a_backup_of_1e62f0d(office: Office, folder: Path) -> None:
+    file, register = await backup_of_release(folder / "released", members=3)
+    office.server.put("/srv/old.zip", file.read_bytes())
+    restore = "sudo gongyue-server restore /srv/old.zip"
+    assert "--other-keys" in await office.run(restore, [AGREES], status=1)
+    await office.run(f"{restore} --other-keys", [AGREES])
+    assert await state_of(office) == (3, register["register_head"])
+    office.server.put("/srv/old.zip", (ROOT / "tests/released/1e62f0d.zip").read_bytes())
+    assert "TEST_CLOCK" in await office.run(f"{restore} --other-keys", [AGREES], status=1)
+    await office.is_up()
+    assert await state_of(office) == (3, register["register_head"])
+
+
+async def upgrade_and_go_back(office: Office) -> None:
+    await office.publish("today")
+    await office.run(NIGHT)
+    assert "已升级" in office.mails.to(LI)[-1]["Subject"]
+    assert await office.runs() == "today"
+    before = await state_of(office)
+    await office.types("server back$")
+    await office.run(NIGHT)
+    assert (await office.runs(), await state_of(office)) == ("first", before)
+    assert "90.0.0" in await office.types("server upgrade")
+    assert await office.runs() == "today"
+
+
+async def restore_the_lost_server(office: Office, sheet: str, register: tuple, app: TOTP) -> None:
+    def last_before_the_broken_release(screen: str) -> str:
+        return re.findall(r"^ *(\d+) .* another server$", screen, re.MULTILINE)[-1]
+
+    slip = ("Q" if sheet[0] != "Q" else "P") + sheet[1:]
+    await office.types(
+        "server restore",
+        [
+            ("Which one", last_before_the_broken_release),
+            ("from your sheet", office.sheet),
+            ("password of other backups", slip),
+            ("typing mistake", sheet.lower()),
+            AGREES,
+        ],
+    )
+    assert await state_of(office) == register
+    await asyncio.to_thread(office.server.reboot)
+    await office.is_up()
+    officer, _ = await office.sign_in(LI, app)
+    assert [c["title"]["zh"] for c in await officer.pages("/v1/circulars")] == ["年度会议"]
+    assert "一切正常" in await office.types("server check")
+
+
+async def come_from_containers(office: Office, folder: Path) -> None:
+    manual = (ROOT / "docs" / "operating.md").read_text(encoding="utf-8")
+    (command,) = re.findall(r"^sudo gongyue-server restore .*$", manual, re.MULTILINE)
+    for name in ("backup.zip", ".env", "sign-in.tar"):
+        office.server.put(f"/home/office/{name}", (folder / name).read_bytes())
+    await office.run(command, [AGREES])

@@ -1,0 +1,121 @@
+"""What the installer makes of answers, settings and the names of backups."""
+
+import subprocess
+
+import pytest
+
+from deploy.small import answers, settings
+from deploy.small.backups import outdated
+from deploy.small.mail import operators
+from deploy.small.system import Stop
+from shared.settings import mail_server
+
+SECRET = "AGE-SECRET-KEY-1JYM83TKYMLUQGGF6D6AE78LY7NFETH0UPYAZPSVUMUZKVG5YM8XSW9CZ2Q"
+
+
+@pytest.mark.parametrize(
+    "typed",
+    ["gy.xiehui.cn", " HTTPS://GY.Xiehui.cn/ ", "ｇｙ。xiehui。cn", "\u200bhttp://gy.xiehui.cn."],
+)
+def test_a_host_name_can_be_typed_in_many_ways(typed):
+    assert answers.host_name(typed) == "gy.xiehui.cn"
+
+
+def test_a_chinese_host_name_gets_its_ascii_form():
+    assert answers.host_name("协会.中国") == "xn--6oq65h.xn--fiqs8s"
+
+
+@pytest.mark.parametrize(
+    "typed",
+    ["", "47.1.2.3", "server", "a.example", "a.cn/b", "a.cn:8443", "a.cn {", "a..cn", "$x.cn"],
+)
+def test_what_gets_no_certificate_or_would_change_the_caddyfile_is_refused(typed):
+    with pytest.raises(Stop, match="host name"):
+        answers.host_name(typed)
+
+
+def test_a_server_can_have_a_port():
+    assert answers.server("sftp://NAS.xiehui.cn：2222/", 22) == ("nas.xiehui.cn", 2222)
+    assert answers.server("203.0.113.9", 22) == ("203.0.113.9", 22)
+    for typed in ("", "nas:0", "nas:99999", "li@nas"):
+        with pytest.raises(Stop):
+            answers.server(typed, 22)
+
+
+@pytest.mark.parametrize(("port", "use_tls"), [(465, True), (994, True), (587, False), (25, False)])
+def test_any_password_reaches_the_mail_server_as_it_was_typed(port, use_tls):
+    options = mail_server(answers.mail_url("smtp.qq.com", port, "li@qq.com", "a#b/c?d@e%20 '密"))
+    assert (options["username"], options["password"]) == ("li@qq.com", "a#b/c?d@e%20 '密")
+    assert options["use_tls"] is use_tls
+
+
+def test_the_password_of_the_backups_is_read_from_paper():
+    printed = " ".join(answers.in_groups(SECRET))
+    copied = printed.lower().replace("0", "O").replace("l", "1").replace("8", "B")
+    assert {answers.secret_of(typed) for typed in (printed, copied, SECRET)} == {SECRET}
+
+
+def test_the_authority_s_key_is_taken_as_its_program_prints_it():
+    assert answers.authority_key(f"CASES_AUTHORITY_KEY={'AB' * 16} {'AB' * 16}") == "ab" * 32
+    for typed in ("", "ab" * 31):
+        with pytest.raises(Stop):
+            answers.authority_key(typed)
+
+
+def test_a_file_of_settings_keeps_every_value(tmp_path):
+    values = {"A": "o'neil@a.cn secretary", "B": 'a "b" \\n', "C": "协会 <a@b.cn> #1 ${A}", "D": ""}
+    file = tmp_path / "etc" / "env"
+    settings.write(values, file)
+    assert settings.read(file) == values
+    assert file.stat().st_mode & 0o777 == 0o600
+    shown = subprocess.check_output(
+        ["sh", "-c", f'. {file}; printf "%s|" "$A" "$B" "$C"'], text=True
+    )
+    assert shown.split("|") == list(values.values())
+
+
+def test_a_second_installation_keeps_passwords_and_keys():
+    first = settings.completed({})
+    assert settings.completed(first) == first
+    assert settings.completed({})["CASES_RECEIPT_KEY"] != first["CASES_RECEIPT_KEY"]
+
+
+def test_a_new_server_takes_over_keys_and_officers_but_nothing_of_the_old_machine():
+    here = settings.completed(
+        {
+            "GONGYUE_OFFICERS": "li@a.cn operator, new@a.cn secretary",
+            "NOTIFICATIONS_SMTP_URL": "new",
+        }
+    )
+    saved = settings.completed({"GONGYUE_OFFICERS": "Li@a.cn registrar,wang@a.cn mediator"})
+    saved |= {"NOTIFICATIONS_SMTP_URL": "old", "GONGYUE_ZONE": "Asia/Urumqi"}
+    saved |= {"POSTGRES_PASSWORD": "x", "GONGYUE_BROKER_URL": "amqp://x", "GONGYUE_CA_FILE": "/x"}
+    assert not settings.is_same_installation(here, saved)
+    assert settings.taken_over(here, saved) == {
+        **here,
+        **{name: saved[name] for name in (*settings.DRAWN_KEYS, "GONGYUE_ZONE")},
+        "GONGYUE_OFFICERS": "Li@a.cn registrar, new@a.cn secretary, wang@a.cn mediator",
+    }
+
+
+def test_a_server_knows_its_backups_after_a_key_was_replaced():
+    assert settings.is_same_installation(
+        {"CASES_RECEIPT_KEY": "new,old"}, {"CASES_RECEIPT_KEY": "old"}
+    )
+
+
+def test_only_old_backups_of_this_server_are_deleted():
+    days = ["2026-10-01", "2026-11-25", "2026-11-26", "2026-12-24", "2026-12-25", "2026-12-26"]
+    own = [f"gongyue-{day}-023000-aaaaaa.zip.age" for day in days]
+    others = ["gongyue-2020-01-01-023000-bbbbbb.zip.age", "photos.zip", ".."]
+    assert outdated([*others, *own], "aaaaaa", 30) == own[:2]
+
+
+def test_a_clock_that_jumps_ahead_does_not_delete_the_last_backups():
+    names = [f"gongyue-{year}-01-01-023000-aaaaaa.zip" for year in (2026, 2027, 2099)]
+    assert outdated(names, "aaaaaa", 7) == []
+
+
+def test_warnings_go_to_the_operators_or_else_to_the_office():
+    assert operators({"GONGYUE_OFFICERS": "a@a.cn secretary, b@a.cn operator"}) == ["b@a.cn"]
+    assert operators({"GONGYUE_OFFICERS": "a@a.cn secretary, c@gov.cn authority"}) == ["a@a.cn"]
