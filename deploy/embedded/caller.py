@@ -62,6 +62,10 @@ class Caller:
         headers = {"If-Match": etag} if etag else {}
         return await self.post(f"{path}/{action}", json, expect, headers=headers)
 
+    async def agree(self, waiting: Mapping[str, Any], expect: int = 200) -> Any:
+        """Agree as the second officer. ``waiting``: the body of the answer (202 or 409) that the first one got."""
+        return await self.post(f"{path_of(waiting)}/agreement", expect=expect)
+
     async def pages(self, path: str) -> list[Any]:
         """All items of a paginated list."""
         items: list[Any] = []

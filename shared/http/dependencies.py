@@ -20,6 +20,9 @@ async def open_session(request: Request) -> AsyncIterator[Reading]:
         async with state.database.read() as reading:
             yield reading
         return
+    if hasattr(request.state, "work"):  # a kept request runs in the transaction of the agreement
+        yield request.state.work
+        return
     async with state.writers.place(), state.database.begin() as work:
         work.wakes.add(Topic.TIMERS)  # the request may have set a deadline
         request.state.work = work

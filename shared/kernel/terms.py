@@ -79,6 +79,15 @@ def next_working_day(day: date, country: str) -> date:
     return day
 
 
+def working_days_after(start: date, count: int, countries: tuple[str, ...]) -> date:
+    """The last of ``count`` working days after ``start``. Without ``countries``, these are Monday to Friday."""
+    day = start
+    while count:
+        day += timedelta(days=1)
+        count -= working_day(day, countries) == day if countries else day.weekday() < 5
+    return day
+
+
 def working_day(day: date, countries: tuple[str, ...]) -> date:
     """``day``, moved off the days off of each of ``countries``."""
     for country in countries:
