@@ -9,13 +9,12 @@ from urllib.parse import urlsplit
 
 from aiosmtplib import SMTPException
 
-from deploy.provider.by_mail import officers_in
 from deploy.small.settings import OFFICERS
 from deploy.small.system import Stop
 from shared.kernel.actor import Role
 from shared.kernel.association import ANY_SERVER
 from shared.mail import MailConnection
-from shared.settings import mail_server
+from shared.settings import mail_server, officers_in
 
 SECONDS = 30
 

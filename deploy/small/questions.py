@@ -7,12 +7,12 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from urllib.parse import urlsplit
 
-from deploy.provider.by_mail import officers_in
 from deploy.small import answers, mail
 from deploy.small.asking import ask, ask_secret
 from deploy.small.place import Place, key_of
 from deploy.small.settings import OFFICERS
 from deploy.small.system import Stop, run, say, show
+from shared.settings import officers_in
 
 Settings = Mapping[str, str]
 Question = Callable[[Settings], Settings]

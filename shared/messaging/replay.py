@@ -33,10 +33,12 @@ _AGAIN = text(
           WHERE (CAST(:missing AS text) IS NULL AND is_retained)
              OR (aggregate_id = :missing AND sequence > :before)) AS kept
     WHERE CAST(:register_from AS integer) IS NULL
-       OR CAST(CAST(body AS jsonb) -> 'data' ->> 'register_version' AS integer) >= :register_from
+       OR coalesce(CAST(CAST(body AS jsonb) -> 'data' ->> 'register_version' AS integer), 1)
+          >= :register_from
     ORDER BY position
     """
 )
+"""Who asks for the register from its first version also gets the other retained events: those about officers."""
 
 _GAPS = text(
     f"""

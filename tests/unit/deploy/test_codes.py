@@ -2,7 +2,6 @@
 
 import pytest
 
-from deploy.provider.by_mail import officers_in
 from deploy.provider.codes import (
     HOUR,
     LIFE_SECONDS,
@@ -16,6 +15,7 @@ from deploy.provider.codes import (
     WrongCode,
 )
 from shared.kernel.actor import Role
+from shared.settings import officers_in
 
 LI = "li@unit.example"
 
