@@ -105,7 +105,13 @@ class Forms:
             which = {"zh": "请选择所指的单位。", "en": "Choose the unit that you mean."}
             raise Refused(422, {"title": which[self.api.language]})
         is_public = request["path"] in PUBLIC_PATHS
-        return await (self.api.as_public() if is_public else self.api).send(**request)
+        try:
+            return await (self.api.as_public() if is_public else self.api).send(**request)
+        except Refused as refusal:
+            if refusal.problem.get("code") != "awaits_second_officer":
+                raise
+            kept = {"object": "pending_act", "status": "waiting", "url": refusal.problem["url"]}
+            return Answer(kept, None)
 
     async def _value(self, field: Field, form: FormData) -> Any:
         """The value of a field, or MISSING if it was left empty and can be left out."""

@@ -8,7 +8,7 @@ from typing import Any
 from deploy.portal import duties, first_steps
 from deploy.portal.api import Api
 from deploy.portal.duties import MORE, YOU, Duty, Item, of_agenda, of_object, of_status
-from deploy.portal.pages import IN_BALLOTS, IN_CASES, OFFICERS, Page
+from deploy.portal.pages import DECIDERS, IN_BALLOTS, IN_CASES, OFFICERS, Page
 from deploy.portal.reading import read
 
 MOST_UNITS = 10
@@ -20,9 +20,9 @@ MOST_DUTIES = 20
 _MINE = f"mine=true&days=366&limit={MOST_DUTIES}"
 AGENDAS = {
     "cases": f"member case_officer mediator: cases-agenda?{_MINE}",
-    "ballots": f"member secretary: amendments-agenda?{_MINE}",
-    "register": f"member guest registrar: membership-agenda?{_MINE}",
-    "circulars": f"member: notifications-agenda?{_MINE}",
+    "ballots": f"member {DECIDERS}: amendments-agenda?{_MINE}",
+    "register": f"member guest {DECIDERS}: membership-agenda?{_MINE}",
+    "circulars": f"member {DECIDERS}: notifications-agenda?{_MINE}",
 }
 
 QUEUES = {

@@ -9,7 +9,6 @@ from pydantic import AwareDatetime, Field, StringConstraints
 
 from shared.db.calendars import end_calendar, open_calendar, owner_of
 from shared.db.mandates import Represented
-from shared.db.pending import pending_due
 from shared.db.work import Reading
 from shared.http.access import PUBLIC_ACCESS, Access
 from shared.http.dependencies import CurrentActor, CurrentReading, CurrentWork, PublicUrl
@@ -136,7 +135,6 @@ def agenda_router(service: str, allowed: Access, coming: Coming) -> APIRouter:
 
     @router.get("", name=f"read_{service}_agenda", summary="What falls due", dependencies=own)
     async def read_agenda(
-        request: Request,
         reading: CurrentReading,
         actor: CurrentActor,
         public_url: PublicUrl,
@@ -150,10 +148,7 @@ def agenda_router(service: str, allowed: Access, coming: Coming) -> APIRouter:
         """What happens in the next days if nobody acts, as far as you can see it."""
         until = await _end_of_day(reading, days)
         span = Span(until, limit, after or LONG_AGO, mine, about, overdue)
-        found, declared = [*await coming(reading, actor, span)], request.app.state.service
-        if declared.pending_event and actor.roles and about is None:
-            found += await pending_due(reading, actor, service, declared.represented)
-        return _agenda(span, found, public_url, reading)
+        return _agenda(span, await coming(reading, actor, span), public_url, reading)
 
     _add_calendar(router, service, allowed, coming)
     return router

@@ -1,0 +1,24 @@
+"""What waits for a second officer. Each service keeps its own acts, and the pages show them as one."""
+
+from typing import Any
+
+from deploy.portal.api import Api
+from deploy.portal.pages import DECIDERS, Page
+from deploy.portal.reading import read
+
+KEPT_BY = {
+    **dict.fromkeys(("members", "applications", "endings", "officers"), "membership"),
+    **dict.fromkeys(("convention", "interpretations"), "amendments"),
+    **dict.fromkeys(("circulars", "petitions"), "notifications"),
+}
+"""The service with the acts about a page, by the first part of its path."""
+
+
+async def read_waiting(api: Api, here: str) -> list[Any]:
+    """The acts that wait and concern the page ``here``. Without this line, people enter things twice."""
+    service = KEPT_BY.get(here.partition("/")[0])
+    if service is None:
+        return []
+    call = f"{DECIDERS}: {service}-pending-acts?waiting=true&limit=20&about={{here}}"
+    found = await read(Page("/", "", {"acts": call}), api, {"query": "", "here": here}, set())
+    return found["acts"]["items"] if found["acts"] else []
