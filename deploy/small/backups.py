@@ -56,14 +56,14 @@ def send(file: Path) -> Place:
             "备份只存放在本服务器上，会随服务器一同丢失。请运行：sudo gongyue-server change backups",
             "Backups lie only on this server, and would be lost with it. Run: sudo gongyue-server change backups",
         )
+    there = place.sizes()
+    unfinished = [name for name in there if name.endswith(f"-{mark()}.zip.age.part")]
+    place.delete(*outdated(there, mark(), AWAY_DAYS), *unfinished)  # first, as on the disk
     with workshop() as folder:
         sealed = folder / f"{file.name}.age"
         run("age", "--recipient", server["BACKUP_PUBLIC_KEY"], "--output", sealed, file)
         place.put(sealed)
     SENT.touch()
-    there = place.sizes()
-    unfinished = [name for name in there if name.endswith(f"-{mark()}.zip.age.part")]
-    place.delete(*outdated(there, mark(), AWAY_DAYS), *unfinished)
     return place
 
 

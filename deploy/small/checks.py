@@ -50,9 +50,11 @@ def of_certificate(present: Mapping[str, str], seconds: int = 0) -> Iterator[Sto
         time.sleep(2)
     if not is_good:
         yield Stop(
-            f"{host} 还打不开，或其证书未能续期。请检查：域名是否指向本服务器，安全组是否开放 80 和 443 端口，是否已完成 ICP 备案。",
+            f"{host} 还打不开，或其证书未能续期。请检查：域名是否指向本服务器，安全组是否开放 80 和 443 端口，是否已完成 ICP 备案。"
+            "域名有误时：sudo gongyue-server change address",
             f"{host} has no certificate, or it was not renewed. Does the name lead to this server? Does the provider's"
-            " firewall open the ports 80 and 443? In mainland China, is the ICP filing complete?",
+            " firewall open the ports 80 and 443? In mainland China, is the ICP filing complete? If the name is wrong, run:"
+            " sudo gongyue-server change address",
         )
 
 

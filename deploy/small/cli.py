@@ -105,8 +105,7 @@ def restore(
     ] = False,
 ) -> None:
     """从备份恢复。 Replace the data by those of a backup."""
-    with alone():
-        restoring.restore(file, env, sign_in, other_keys=other_keys)
+    restoring.restore(file, env, sign_in, other_keys=other_keys)
     say("已恢复。", "The backup is restored.")
 
 
@@ -144,9 +143,9 @@ def change(topic: Topic) -> None:
             settings.write(before, file)
             releases.start()
             raise
-        if question in (questions.backups, questions.password):
-            backups.make_and_send()
     say("已更改。", "It is changed.")
+    if question in (questions.backups, questions.password):
+        backup()
 
 
 @app.command(hidden=True)
@@ -167,7 +166,7 @@ def _upgrade_and_tell() -> None:
         if commit is None or releases.was_left(commit):
             return
         releases.upgrade(commit)
-    except Stop as fault:
+    except (Stop, OSError) as fault:
         _tell("公约系统未能升级 · Gongyue was not upgraded", str(fault))
         raise
     name = releases.name_of(releases.CURRENT.resolve())

@@ -2,6 +2,7 @@
 
 import secrets
 import sys
+import time
 from collections.abc import Callable, Mapping
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -142,25 +143,42 @@ def _tried_place(host: str, port: int) -> Place:
     return place
 
 
-def password(_: Settings) -> Settings:
+def password(present: Settings) -> Settings:
     """A new password for the backups. The server keeps only the public key, which cannot open them."""
     secret = run("age-keygen").splitlines()[-1]
-    groups = answers.in_groups(secret)
+
+    def is_right(typed: str) -> bool:
+        if typed and answers.secret_of(typed) != secret:
+            raise Stop("与密码不符。", "This is not the password.")
+        return bool(typed)
+
+    while True:
+        _show_sheet(secret, Place.of(present))
+        if ask(
+            "请照纸上的记录，输入整个密码。想再看一遍，请直接按回车。",
+            "Type the whole password from your sheet. Press Enter to see it again.",
+            is_right,
+        ):
+            _clear_screen()
+            return {"BACKUP_PUBLIC_KEY": run("age-keygen", "-y", given=secret)}
+
+
+def _show_sheet(secret: str, place: Place | None) -> None:
     say(
-        "\n这是备份的密码，只显示这一次。请打印或抄写两份，分开保管。没有它，任何人都打不开备份。",
-        "This is the password of the backups. It is shown only once. Print it twice, and keep the sheets apart."
-        " Nobody can open a backup without it.",
+        "\n下面是备份的密码，今后不再显示。请抄写或复制后打印两份，分开保管。没有它，任何人都打不开备份。",
+        "This is the password of the backups. It is shown only once. Write it down or print it, twice, and keep the sheets"
+        " apart. Nobody can open a backup without it.",
     )
-    show(f"\n    {' '.join(groups)}")
+    show(f"\n    {' '.join(answers.in_groups(secret))}\n\n    {time.strftime('%Y-%m-%d')}")
+    if place:
+        show(f"    SFTP: {place.host}:{place.port}, {place.account}, {place.folder}")
+    ask("记好后请按回车。", "Press Enter when you have it.", str)
+    _clear_screen()
 
-    def check(typed: str) -> None:
-        if answers.secret_of(typed) != answers.secret_of(groups[-1]):
-            raise Stop("与最后一组不符。", "This is not the last group.")
 
-    ask("请照纸上的记录，输入最后一组。", "Type its last group from your sheet.", check)
+def _clear_screen() -> None:
     if sys.stdout.isatty():
         show(CLEAR_SCREEN)
-    return {"BACKUP_PUBLIC_KEY": run("age-keygen", "-y", given=secret)}
 
 
 def upgrades(_: Settings) -> Settings:

@@ -15,12 +15,15 @@ from urllib.parse import urlsplit
 import httpx
 
 from deploy.small import backups, settings
-from deploy.small.system import INSIDE, RELEASE, Stop, as_administrator, attempt, run
+from deploy.small.system import INSIDE, RELEASE, Stop, as_administrator, attempt, replace, run
 
 HOME = Path("/opt/gongyue")
 SOURCE, CURRENT, BEFORE = HOME / "source", HOME / "current", HOME / "before"
 LEFT = HOME / "left"
-"""Links to the release that failed, or that the office went back from. The night does not install it again."""
+"""Links to the release that failed, or that the office went back from. The night does not install it again.
+
+Its folder stays, because only it can restore the databases that it has migrated.
+"""
 
 COMMAND = Path("/usr/local/bin/gongyue-server")
 UNITS, CADDYFILE = Path("/etc/systemd/system"), Path("/etc/caddy/Caddyfile")
@@ -44,7 +47,7 @@ def start() -> None:
     }
     files = {UNITS / unit.name: unit for unit in (HERE / "units").iterdir()}
     for file, template in {**files, CADDYFILE: HERE / "Caddyfile"}.items():
-        file.write_text(Template(template.read_text()).substitute(values))
+        replace(file, Template(template.read_text()).substitute(values))
     run("systemctl", "daemon-reload")
     run("systemctl", "enable", "gongyue", *TIMERS)
     run("systemctl", "restart", "gongyue", *TIMERS)
@@ -93,10 +96,15 @@ def upgrade(commit: str) -> None:
     new = HOME / commit
     run("sh", "-c", _git("show", f"{commit}:deploy/small/build"), "build", commit)
     backups.make()
+    earlier = BEFORE.resolve() if BEFORE.exists() else RELEASE
+    # Both links come first, so that there is a way back after a power cut.
+    _link(LEFT, new)
+    _link(BEFORE, RELEASE)
     try:
         _change_to(new)
+        LEFT.unlink()
     except Stop:
-        _link(LEFT, new)
+        _link(BEFORE, earlier)
         raise
     finally:
         _delete_unused()
@@ -104,13 +112,12 @@ def upgrade(commit: str) -> None:
 
 def back() -> Path:
     """Return to the release before, with the data of today. Returns its folder. Raises Stop."""
-    if not BEFORE.exists():
-        raise Stop(
-            "尚未升级过，没有上一个版本。", "There was no upgrade, so there is no release before."
-        )
     before = BEFORE.resolve()
+    if not before.exists() or before == RELEASE:
+        raise Stop("本服务器上没有更早的版本。", "This server has no earlier release.")
+    if not LEFT.exists():  # else that one is later
+        _link(LEFT, RELEASE)
     _change_to(before)
-    _link(LEFT, RELEASE)
     return before
 
 
@@ -133,11 +140,10 @@ def _change_to(release: Path) -> None:
     except KeyboardInterrupt:
         start()
         raise
-    _link(BEFORE, RELEASE)
 
 
 def _delete_unused() -> None:
-    used = {CURRENT.resolve(), BEFORE.resolve(), RELEASE}
+    used = {CURRENT.resolve(), BEFORE.resolve(), LEFT.resolve(), RELEASE}
     for folder in HOME.iterdir():
         if re.fullmatch("[0-9a-f]{40}", folder.name) and folder not in used:
             shutil.rmtree(folder)

@@ -1,16 +1,18 @@
 """Replaces the data on this server by those of a backup. If that fails, all stays as it was."""
 
+import json
 import shutil
 import tarfile
-from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from collections.abc import Mapping
 from io import BytesIO
+from itertools import product
 from pathlib import Path, PurePosixPath
 from tempfile import TemporaryDirectory
 from zipfile import BadZipFile, ZipFile
 
 from rich.filesize import decimal
 
+from deploy.archive import REVISIONS
 from deploy.small import answers, backups, releases, settings
 from deploy.small.asking import ask
 from deploy.small.place import Place
@@ -18,8 +20,10 @@ from deploy.small.system import (
     ADMINISTRATOR,
     BACKUPS,
     KEYS,
+    RELEASE,
     SERVICE,
     Stop,
+    alone,
     as_administrator,
     attempt,
     run,
@@ -52,16 +56,48 @@ def restore(file: Path | None, env: Path | None, sign_in: Path | None, *, other_
             answers.is_yes,
         ):
             raise Stop("未作任何更改。", "Nothing was changed.")
+        with alone():
+            _replace_data(data, saved, _files_in(keys), ["--other-keys"] if other_keys else [])
+            releases.start()
+
+
+def _replace_data(
+    data: Path, saved: Mapping[str, str], keys: Mapping[Path, bytes], options: list[str]
+) -> None:
+    """Fill new databases while the suite runs on, and then give them the names of the present ones, in one transaction."""
+    here = settings.read()
+    is_new = bool(saved) and not settings.is_same_installation(here, saved)
+    wanted = settings.taken_over(here, saved) if is_new else here
+    urls = {name: f"{url}_new" for name, url in here.items() if name.endswith("_DATABASE_URL")}
+    _drop("_new", "_old")  # of a restoration that was killed
+    try:
+        as_administrator("restore", data, *options, settings=wanted | urls, release=_reader(data))
         _save_what_is_here()
-        here = settings.read()
-        is_new = bool(saved) and not settings.is_same_installation(here, saved)
-        wanted = settings.taken_over(here, saved) if is_new else here
-        files = _files_in(keys) if is_new else {}
-        with _set_aside():
-            as_administrator("restore", data, *["--other-keys"] * other_keys, settings=wanted)
-            _write_keys(files)
-            settings.write(wanted)
-    releases.start()
+        run("systemctl", "stop", "gongyue")
+        try:
+            present = _sql("SELECT datname FROM pg_database").split()
+            names = [(name, f"{name}_old") for name in DATABASES if name in present]
+            names += [(f"{name}_new", name) for name in DATABASES]
+            _sql(";".join(f"ALTER DATABASE {old} RENAME TO {new}" for old, new in names))
+            if is_new:
+                _write_keys(keys)
+                settings.write(wanted)  # last, so that a repetition takes the keys again
+        except BaseException:
+            run("systemctl", "start", "gongyue")
+            raise
+    finally:
+        _drop("_new", "_old")
+
+
+def _reader(data: Path) -> Path:
+    """The release that can restore a backup. After a way back, the databases are still those of the later one."""
+    with ZipFile(data) as archive:
+        revisions = json.loads(archive.read(REVISIONS))
+    is_known = all(
+        any(RELEASE.glob(f"services/{service}/migrations/versions/{revision}_*.py"))
+        for service, revision in revisions.items()
+    )
+    return RELEASE if is_known or not releases.LEFT.exists() else releases.LEFT.resolve()
 
 
 def _fetch(file: Path | None, copy: Path) -> Path:
@@ -127,11 +163,12 @@ def _entries(data: Path) -> tuple[dict[str, str], bytes]:
     """The settings and the keys of sign-in in a backup. One of ``gongyue backup`` has neither."""
     try:
         with ZipFile(data) as archive:
+            archive.getinfo(REVISIONS)
             if backups.SETTINGS not in archive.namelist():
                 return {}, b""
             saved = settings.parsed(archive.read(backups.SETTINGS).decode())
             return saved, archive.read(backups.SIGN_IN)
-    except BadZipFile:
+    except (BadZipFile, KeyError):
         raise Stop("文件不完整，或不是备份。", "The file is incomplete, or no backup.") from None
 
 
@@ -150,34 +187,8 @@ def _save_what_is_here() -> None:
         say(f"现有数据已存入 {file}", f"The present data are saved in {file}")
 
 
-@contextmanager
-def _set_aside() -> Iterator[None]:
-    """Stop the suite, and let the block fill new databases. If it fails, the suite goes on with the former ones."""
-    run("systemctl", "stop", "gongyue")
-    try:
-        _drop("_aside")
-        _rename("", "_aside")
-        try:
-            yield
-        except BaseException:
-            _drop("")
-            _rename("_aside", "")
-            raise
-    except BaseException:
-        run("systemctl", "start", "gongyue")
-        raise
-    _drop("_aside")
-
-
-def _rename(old: str, new: str) -> None:
-    """Change the endings of all names in one transaction. After a restoration that was killed, some can be missing."""
-    present = _sql("SELECT datname FROM pg_database").split()
-    names = [name for name in DATABASES if name + old in present]
-    _sql(";".join(f"ALTER DATABASE {name}{old} RENAME TO {name}{new}" for name in names))
-
-
-def _drop(ending: str) -> None:
-    for name in DATABASES:
+def _drop(*endings: str) -> None:
+    for name, ending in product(DATABASES, endings):
         _sql(f"DROP DATABASE IF EXISTS {name}{ending} WITH (FORCE)")
 
 

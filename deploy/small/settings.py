@@ -1,12 +1,13 @@
 """The two files with settings. They have the form of the file ``.env`` of Docker Compose."""
 
-import os
 import secrets
 from collections.abc import Mapping
 from io import StringIO
 from pathlib import Path
 
 from dotenv import dotenv_values
+
+from deploy.small.system import replace
 
 SUITE = Path("/etc/gongyue/env")
 """The environment of ``gongyue serve``."""
@@ -50,17 +51,11 @@ def read(file: Path = SUITE) -> dict[str, str]:
 
 
 def write(settings: Mapping[str, str], file: Path = SUITE) -> None:
-    """Replace a file at once, so that a power cut leaves the old or the new one. Only root can read it."""
+    """Replace a file. Only root can read it."""
     if settings == read(file):  # keeps the comments in it
         return
     file.parent.mkdir(mode=0o700, exist_ok=True)
-    draft = file.with_suffix(".new")
-    draft.touch(mode=0o600)
-    with draft.open("w", encoding="utf-8") as opened:
-        opened.write(text_of(settings))
-        opened.flush()
-        os.fsync(opened.fileno())
-    draft.replace(file)
+    replace(file, text_of(settings), 0o600)
 
 
 def completed(settings: Mapping[str, str]) -> dict[str, str]:
@@ -97,9 +92,14 @@ def is_same_installation(here: Mapping[str, str], saved: Mapping[str, str]) -> b
 def taken_over(here: Mapping[str, str], saved: Mapping[str, str]) -> dict[str, str]:
     """The settings of a new server that goes on with the data of another one.
 
-    Address and mail account stay, because the installer has just tried them. So do the officers whom it was told.
+    Address and mail account stay, because the installer has just tried them. The officers whom it was told are added.
     """
     taken = {name: value for name, value in portable(saved).items() if name not in _JUST_TRIED}
-    entries = f"{here.get(OFFICERS, '')},{saved.get(OFFICERS, '')}".split(",")
-    officers = {entry.split()[0].lower(): entry.strip() for entry in entries if entry.strip()}
-    return {**here, **taken, OFFICERS: ", ".join(officers.values())}
+    roles: dict[str, list[str]] = {}
+    for entry in filter(
+        str.strip, f"{here.get(OFFICERS, '')},{saved.get(OFFICERS, '')}".split(",")
+    ):
+        address, *named = entry.lower().split()
+        roles[address] = list(dict.fromkeys([*roles.get(address, ()), *named]))
+    officers = ", ".join(" ".join([address, *named]) for address, named in roles.items())
+    return {**here, **taken, OFFICERS: officers}

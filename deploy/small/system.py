@@ -1,6 +1,7 @@
 """Where things are on the server, and how programs run there."""
 
 import fcntl
+import os
 import subprocess
 import sys
 from collections.abc import Iterator, Mapping
@@ -79,10 +80,23 @@ def attempt(
     )
 
 
-def as_administrator(*arguments: str | Path, settings: Mapping[str, str]) -> str:
+def as_administrator(
+    *arguments: str | Path, settings: Mapping[str, str], release: Path = RELEASE
+) -> str:
     """Run ``gongyue`` with all rights in PostgreSQL. The process that serves never has them."""
     rights = {**settings, "GONGYUE_DATABASE_ADMINISTRATOR_URL": ADMINISTRATOR_URL}
-    return run(RELEASE / "gongyue", *arguments, account=ADMINISTRATOR, settings=rights)
+    return run(release / "gongyue", *arguments, account=ADMINISTRATOR, settings=rights)
+
+
+def replace(file: Path, text: str, mode: int = 0o644) -> None:
+    """Write a file so that a power cut or a full disk leaves the old or the new one."""
+    draft = file.with_name(f".{file.name}.new")
+    draft.touch(mode)
+    with draft.open("w", encoding="utf-8") as opened:
+        opened.write(text)
+        opened.flush()
+        os.fsync(opened.fileno())
+    draft.replace(file)
 
 
 @contextmanager

@@ -116,14 +116,15 @@ class Office:
             ("folder", ""),
         ]
 
-    def printing(self) -> Dialogue:
-        """Copy the password of the backups from the screen."""
+    def printing(self, *, is_first: bool = False) -> Dialogue:
+        """Copy the password of the backups from the screen. The first installer asks only for its last group."""
 
-        def last_group(screen: str) -> str:
+        def copy(screen: str) -> str:
             (self.sheet,) = re.findall(r"^    (\w{6} .*)$", screen, re.MULTILINE)
             return self.sheet.split()[-1]
 
-        return [("shown only once", last_group)]
+        whole = [("whole password", "ABCDEF"), ("not the password", lambda _: self.sheet)]
+        return [("shown only once", copy), *([] if is_first else whole)]
 
     async def sign_in(self, officer: str, app: TOTP | None = None) -> tuple[Caller, TOTP]:
         """Sign in with the authenticator ``app``, or set one up."""
@@ -184,7 +185,7 @@ async def new_office(
 
 
 def first_answers(office: Office) -> Dialogue:
-    """The answers of somebody who makes no mistake."""
+    """The answers to the first installer, without a mistake."""
     return [
         ("host name", HOST),
         ("Your e-mail address", LI),
@@ -192,6 +193,6 @@ def first_answers(office: Office) -> Dialogue:
         *office.mail_account(),
         *office.number(),
         *office.place(),
-        *office.printing(),
+        *office.printing(is_first=True),
         ("at night", "是"),
     ]

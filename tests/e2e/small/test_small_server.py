@@ -196,8 +196,15 @@ async def get_a_release_that_is_never_ready(office: Office) -> None:
     await office.run(NIGHT, status=1)
     told = office.mails.to(LI)[-1]
     assert re.search(r"90\.1\.0 .* has not started, so 90\.0\.0 .* runs on", told.get_content())
-    assert await office.runs() == "today"
-    assert (await state_of(office))[0] == MEMBERS
+    assert "no earlier release" in await office.types("server back$", status=1)
+    await office.types("server backup")  # of databases that the other release has migrated
+    await office.types("server restore", [("Which one", lambda s: listed(s, "this")[-1]), AGREES])
+    assert (await office.runs(), (await state_of(office))[0]) == ("today", MEMBERS)
+
+
+def listed(screen: str, which: str) -> list[str]:
+    """The numbers of the backups of this or another server."""
+    return re.findall(rf"^ *(\d+) .* {which} server$", screen, re.MULTILINE)
 
 
 async def restore_a_backup_of_1e62f0d(office: Office, folder: Path) -> None:
@@ -227,14 +234,11 @@ async def upgrade_and_go_back(office: Office) -> None:
 
 
 async def restore_the_lost_server(office: Office, sheet: str, register: tuple, app: TOTP) -> None:
-    def last_before_the_broken_release(screen: str) -> str:
-        return re.findall(r"^ *(\d+) .* another server$", screen, re.MULTILINE)[-1]
-
     slip = ("Q" if sheet[0] != "Q" else "P") + sheet[1:]
     await office.types(
         "server restore",
         [
-            ("Which one", last_before_the_broken_release),
+            ("Which one", lambda s: listed(s, "another")[-2]),  # before the broken release
             ("from your sheet", office.sheet),
             ("password of other backups", slip),
             ("typing mistake", sheet.lower()),

@@ -94,7 +94,7 @@ def test_a_new_server_takes_over_keys_and_officers_but_nothing_of_the_old_machin
     assert settings.taken_over(here, saved) == {
         **here,
         **{name: saved[name] for name in (*settings.DRAWN_KEYS, "GONGYUE_ZONE")},
-        "GONGYUE_OFFICERS": "Li@a.cn registrar, new@a.cn secretary, wang@a.cn mediator",
+        "GONGYUE_OFFICERS": "li@a.cn operator registrar, new@a.cn secretary, wang@a.cn mediator",
     }
 
 
