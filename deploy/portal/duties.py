@@ -76,6 +76,11 @@ def of_agenda(due: Item) -> Duty:
     )
 
 
+def is_entry(due: Item) -> bool:
+    """True for what waits for a second registrar. The object itself says better what that is."""
+    return "second_registrar" in due["binds"]
+
+
 def of_object(item: Item, what: str, who: tuple[str, ...] = YOU) -> Duty:
     """The duty to do ``what`` with an object."""
     return Duty(path_of(item["url"]), what, title_of(item), who, source=item)
@@ -96,7 +101,7 @@ def of_status(item: Item) -> Iterator[Duty]:
 def of_unit(agendas: Iterable[Item | None], unit: Item | None) -> Iterator[Duty]:
     """The duties in the own agendas of a person or of a ``unit``, without those in which it is somebody else's turn."""
     for agenda in filter(None, agendas):
-        for duty in map(of_agenda, agenda["items"]):
+        for duty in (of_agenda(due) for due in agenda["items"] if not is_entry(due)):
             is_personal = duty.path.startswith("applications/")  # the same under each mandate
             if duty.who == YOU:
                 yield replace(duty, unit=None if is_personal else unit)

@@ -103,7 +103,8 @@ async def read_next(api: Api, item: Item | None) -> list[Duty]:
     found = await _read(
         api, {"due": f"{agenda}?overdue=true&days=366&about={path}"} if agenda else {}
     )
-    steps = [of_agenda(due) for due in _listed(found.get("due"))] or list(of_status(item))
+    terms = (due for due in _listed(found.get("due")) if not duties.is_entry(due))
+    steps = [of_agenda(due) for due in terms] or list(of_status(item))
     if item.get("own_vote") and item["status"] == "open":
         steps = [replace(step, what="duty.close", who=("time",)) for step in steps]
     details = item.get("details") or {}

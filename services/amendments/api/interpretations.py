@@ -30,7 +30,9 @@ router = APIRouter(
 async def issue_interpretation(body: IssueInterpretation, desk: CurrentDesk) -> InterpretationOut:
     """The provision must be in force. The interpretation takes effect today or later.
 
-    It can also change house rules: the rulebook entries that the organ may set without a ballot.
+    It can also change house rules: the rulebook entries that the organ may set without a ballot. Another secretary or a
+    registrar must then agree (house rule `organ.four_eyes`), and all members get a notice. That one officer is enough applies ten
+    days later at the earliest.
     """
     issued = await interpretations.issue_interpretation(
         desk.work, body.interpretation(), desk.own_subject

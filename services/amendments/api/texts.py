@@ -41,7 +41,8 @@ async def import_text(
 
     A line without a heading is a further paragraph of the provision above it. Lines before and after the text are left out and listed in the response. If the text has errors, nothing is imported, and
     the response lists all of them with their lines. The import can be repeated until a unit signs the text, or a proposal or
-    an interpretation refers to it. The check is always possible.
+    an interpretation refers to it. The check is always possible. Once there are members, another secretary or a registrar must
+    agree to an import that replaces a text or changes rules or sectors (house rule `organ.four_eyes`).
 
     Common forms of headings are recognised. The title says which text is binding: the Chinese one, or the English one if the
     title is only in English.

@@ -23,7 +23,9 @@ from services.membership.api.schemas.claim_codes import (
 from services.membership.api.schemas.representatives import RepresentativeOut
 from services.membership.domain.bulletin import ONE_DAY
 from services.membership.domain.claim_code import actions_on_codes
+from services.membership.domain.interests import kept_from_concerned
 from services.membership.store import claim_codes as store
+from services.membership.store import waiting
 from services.membership.usecases import claim_codes as usecases
 from shared.http.access import SIGNED_IN
 from shared.http.dependencies import id_path
@@ -103,7 +105,8 @@ async def issue_missing_claim_codes(body: IssueClaimCodes, desk: CurrentDesk) ->
 @router.get("/claim-codes", dependencies=[Depends(REGISTRAR)], summary="Issued claim codes")
 async def list_claim_codes(desk: CurrentDesk, pager: CurrentPager) -> Page[ClaimCodesOut]:
     """Latest first, without the codes themselves. Codes that were issued together are one item."""
-    return await pager.page(desk.reading, store.BATCHES, lambda row: _batch(row, desk))
+    own = await _concerning(desk)
+    return await pager.page(desk.reading, store.BATCHES, lambda row: _batch(row, desk, own))
 
 
 @router.get(
@@ -111,7 +114,7 @@ async def list_claim_codes(desk: CurrentDesk, pager: CurrentPager) -> Page[Claim
 )
 async def read_claim_codes(batch_id: BatchId, desk: CurrentDesk) -> ClaimCodesOut:
     """Who issued and released the codes, and why."""
-    return _batch(await store.get_batch(desk.reading, batch_id), desk)
+    return _batch(await store.get_batch(desk.reading, batch_id), desk, await _concerning(desk))
 
 
 @router.get(
@@ -187,10 +190,23 @@ def _named(row: Row[Any]) -> NamedRepresentativeOut:
     )
 
 
-def _batch(row: Row[Any], desk: MembershipDesk) -> ClaimCodesOut:
+async def _concerning(desk: MembershipDesk) -> frozenset[str]:
+    """The batches in which the registrar has an interest."""
+    await desk.read_rules()
+    return (
+        await waiting.batches_about(desk.reading, list(desk.interests))
+        if desk.interests
+        else frozenset()
+    )
+
+
+def _batch(row: Row[Any], desk: MembershipDesk, own: frozenset[str]) -> ClaimCodesOut:
     is_empty = not row.codes and not row.addresses
     allowed, withheld = actions_on_codes(
         desk.own_subject, row.issued_by, row.released_by, is_empty=is_empty
+    )
+    allowed, withheld = kept_from_concerned(
+        "release", allowed, withheld, is_concerned=row.id in own
     )
     return ClaimCodesOut.from_row(
         row,

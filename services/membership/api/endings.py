@@ -29,11 +29,11 @@ from services.membership.api.schemas.endings import (
 )
 from services.membership.api.schemas.members import MemberOut
 from services.membership.domain.confirming import actions_on, status_of
+from services.membership.domain.interests import kept_from_concerned
 from services.membership.domain.period import AnnouncedEnding, Ending, Objection, Reversal
 from services.membership.store import endings as store
 from services.membership.usecases import endings as usecases
 from shared.db.rows import from_row
-from shared.db.rulebooks import rulebook_in_force
 from shared.http.access import Access
 from shared.http.dependencies import id_path
 from shared.http.etags import IfMatch, RequiredIfMatch
@@ -54,11 +54,11 @@ VISIBLE = Access(roles=frozenset({Role.REGISTRAR}), scope=Scope.ALL, former=True
 @router.get("", dependencies=[Depends(VISIBLE)], summary="Mergers and dissolutions")
 async def list_endings(desk: CurrentDesk, pager: CurrentPager) -> Page[EndingOut]:
     """Latest first. Units see those that concern them, as the unit that ceases or as its successor."""
-    four_eyes = (await rulebook_in_force(desk.reading)).has_four_eyes
+    await desk.read_rules()
     return await pager.page(
         desk.reading,
         store.ENDINGS,
-        lambda row: _shown(row, desk, has_four_eyes=four_eyes),
+        lambda row: _shown(row, desk),
         concerned=desk.actor.member_id,
     )
 
@@ -67,8 +67,8 @@ async def list_endings(desk: CurrentDesk, pager: CurrentPager) -> Page[EndingOut
 async def read_ending(ending_id: EndingId, desk: CurrentDesk) -> EndingOut:
     """The evidence, the objections, and what it waits for."""
     row = await store.get_ending(desk.reading, ending_id, desk.actor.member_id)
-    four_eyes = (await rulebook_in_force(desk.reading)).has_four_eyes
-    return _shown(row, desk, has_four_eyes=four_eyes)
+    await desk.read_rules()
+    return _shown(row, desk)
 
 
 @router.post(
@@ -232,12 +232,16 @@ async def retract_recorded_withdrawal(
     return await desk.member(member_id)
 
 
-def _shown(row: Row[Any], desk: MembershipDesk, *, has_four_eyes: bool) -> EndingOut:
+def _shown(row: Row[Any], desk: MembershipDesk) -> EndingOut:
     ending = from_row(AnnouncedEnding, row)
     status = status_of(ending, row.outcome, is_in_effect=row.is_in_effect)
     is_registrar = desk.actor.has(Role.REGISTRAR)
     allowed, withheld = actions_on(
-        ending, status, desk.own_subject, desk.actor.member_id, has_four_eyes=has_four_eyes
+        ending, status, desk.own_subject, desk.actor.member_id, has_four_eyes=desk.has_four_eyes
+    )
+    is_concerned = not desk.interests.isdisjoint((row.member_id, ending.successor_id))
+    allowed, withheld = kept_from_concerned(
+        "confirmation", allowed, withheld, is_concerned=is_concerned
     )
 
     def officer(subject: Subject | None) -> SubjectOut | None:

@@ -131,6 +131,10 @@ REASONS = {
         "A list cannot end a membership. Put the old value back, and record the withdrawal, merger or dissolution on the page of the"
         " member.",
     ),
+    "the unit has left: it returns by an application": Text(
+        "该单位已经退出。请删除此行，由该单位提交加入申请，经两名登记员批准。",
+        "The unit has left. Remove this row. The unit can apply to join again, and two registrars approve that.",
+    ),
     "no such member": Text("名册中没有该单位。", "The unit is not on the register."),
     "changed since the list was made": Text(
         "名单导出后，该单位的登记事项已有变更。请重新下载名册。",

@@ -31,11 +31,12 @@ from services.membership.domain.mandate_errors import (
 )
 from services.membership.domain.member import Member
 from services.membership.domain.particulars import row_of
-from services.membership.store import claim_codes, imports, members
+from services.membership.store import claim_codes, imports, members, waiting
 from services.membership.usecases.member_news import tell_unit
 from services.membership.usecases.members import follow_handover
 from services.membership.usecases.register import LockedRegister, lock_register
 from services.membership.usecases.representatives import mandate_of
+from services.membership.usecases.second_registrar import check_no_interest, tell_of_codes
 from shared.contracts.membership import MemberClaimCodeIssued
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.work import Work
@@ -65,6 +66,7 @@ async def issue_claim_code(
         await work.announce(MemberClaimCodeIssued(member_id=member_id, reasons=reasons))
     await claim_codes.supersede(work, [member_id])
     (issued,) = await _issue(work, _addressees(work, [member]), registrar, lifetime, reasons)
+    await tell_of_codes(work, issued[0].batch_id, member)
     return issued
 
 
@@ -94,6 +96,7 @@ async def issue_claim_codes(
         await claim_codes.supersede(work, [unit.id for unit in units])
     addressees = {unit.id: unit.legal_representative for unit in units}
     issued = await _issue(work, addressees, registrar, lifetime)
+    await tell_of_codes(work, issued[0][0].batch_id)
     return list(zip(units, issued, strict=True))
 
 
@@ -134,11 +137,13 @@ async def name_representatives(
 async def release_claim_codes(work: Work, batch_id: str, registrar: Subject) -> None:
     """Let the codes of a batch be used, and appoint the people whom a list names.
 
-    The releasing registrar must be another one than the issuer.
+    The releasing registrar must be another one than the issuer, and hold no mandate of these units.
     """
     register = await lock_register(work)
     batch = await claim_codes.get_batch(work, batch_id)
     check_release(batch.issued_by, batch.released_by, registrar)
+    if (await rulebook_in_force(work)).has_four_eyes:
+        await check_no_interest(work, registrar, *await waiting.units_of_unreleased(work, batch_id))
     await claim_codes.release_batch(work, batch_id, registrar)
     await _appoint_named(work, register, await claim_codes.named_codes(work, batch_id))
 

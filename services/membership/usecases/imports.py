@@ -26,6 +26,7 @@ from services.membership.usecases.listed_changes import change_listed
 from services.membership.usecases.listed_members import Addresses, NewMembers
 from services.membership.usecases.namesakes import ListedNames
 from services.membership.usecases.register import LockedRegister, lock_register
+from services.membership.usecases.second_registrar import tell_of_codes
 from services.membership.usecases.workbooks import XLSX, workbook_rows
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.work import Database, Work
@@ -167,6 +168,7 @@ async def _write(database: Database, job: Row[Any], act: Act, since: int) -> Non
             rows = await imports.next_rows(work, job.id, PIECE, **last)
             if not rows:
                 await claim_codes.open_batch(work, claim_codes.batch_of_import(job.id))
+                await tell_of_codes(work, claim_codes.batch_of_import(job.id))
                 await imports.finish_import(work, job.id, "done")
                 return
             register = await lock_register(work)

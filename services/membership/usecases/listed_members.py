@@ -19,10 +19,16 @@ from services.membership.store import members
 from services.membership.store.imports import RowReport
 from services.membership.usecases.claim_codes import name_representatives
 from services.membership.usecases.register import Entry, LockedRegister, next_moment
+from services.membership.usecases.returning import news_of_return
+from shared.contracts.base import Event
+from shared.db.rulebooks import rulebook_in_force
 from shared.db.work import Work
 from shared.kernel.actor import Issuer, Scope, Subject
 from shared.kernel.errors import Refusal
 from shared.kernel.ids import new_id
+
+HAS_LEFT = "the unit has left: it returns by an application"
+"""A list is the act of one registrar, and a return needs two."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,6 +56,7 @@ class NewMembers:
         """Enter ``rows`` in the register, except for those with problems. Without ``register``, only look for problems."""
         former = await members.find_members(work, [r.entry.identifier for r in rows if r.entry])
         made: list[Entry] = []
+        news: list[Event] = []
         reports: list[RowReport] = []
         named: dict[str, Subject | None] = {}
         at = next_moment(work, register)
@@ -67,6 +74,10 @@ class NewMembers:
                     if reports[-1].problems:
                         del named[member.id]
                     continue
+            has_left = bool(member.periods) and not member.is_member
+            told = (
+                [news_of_return(member, row.entry.particulars, is_decided=True)] if has_left else []
+            )
             try:
                 check_did_not_decide_cancellation(member, job.requested_by)
                 happened = self._accede(member, row.entry, at)
@@ -74,12 +85,18 @@ class NewMembers:
                 named.pop(member.id, None)
                 reports.append(RowReport(row.line, [refusal.code]))
                 continue
+            if has_left and (await rulebook_in_force(work)).has_four_eyes:
+                named.pop(member.id, None)
+                reports.append(RowReport(row.line, [HAS_LEFT]))
+                continue
+            news += told
             made.append((member, happened))
             reports.append(RowReport(row.line, (), member.id))
             at = replace(at, register_version=at.register_version + len(happened))
         if register is None:
             pairs = zip(reports, rows, strict=True)
             return [replace(report, member_id=None, entry=row.entry) for report, row in pairs]
+        await work.announce(*news)
         await register.enter(*made)
         if self.addresses and named:
             lifetime = self.addresses.lifetime

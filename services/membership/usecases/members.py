@@ -27,6 +27,7 @@ from services.membership.usecases.member_news import (
 )
 from services.membership.usecases.namesakes import namesakes_of
 from services.membership.usecases.register import LockedRegister, lock_register
+from services.membership.usecases.returning import news_of_return
 from shared.contracts.membership import RecordChange
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.work import Work
@@ -134,12 +135,19 @@ async def enter_founding_unit(
     valid_on: date,
     legal_representative: Subject,
 ) -> None:
-    """Make an initiating unit a member without an application (Art. 26). Changes nothing if it is a member."""
+    """Make an initiating unit a member without an application (Art. 26). Changes nothing if it is a member.
+
+    One secretary names these units and their representatives. So a unit that had left must apply, if a return needs two officers.
+    """
     register = await lock_register(work)
     checked = checked_identifier(identifier)
     member = await members.lock_entity(work, checked) or Member(new_id("mem"), checked)
     if member.is_member:
         return
+    if member.periods:
+        if (await rulebook_in_force(work)).has_four_eyes:
+            return
+        await work.announce(news_of_return(member, particulars, is_decided=True))
     happened = (
         *member.accede(
             new_id("per"),

@@ -27,6 +27,7 @@ from shared.contracts.cases import MatterExplained
 from shared.contracts.catalog import CATALOG
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
+from shared.kernel.rule_names import RULE_NAMES
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook
 from shared.kernel.text import Language, Text
 
@@ -76,7 +77,9 @@ def _phrases() -> list[tuple[str, str]]:
 RULEBOOK = "the rulebook"
 """The variable that the filter ``article`` reads. Templates cannot name it."""
 
-FILTERS = frozenset({"day", "moment", "count", "article", *(name for name, _ in _phrases())})
+FILTERS = frozenset(
+    {"day", "moment", "count", "article", "rule_name", *(name for name, _ in _phrases())}
+)
 """The filters that templates can use."""
 
 TEMPLATES: Mapping[str, Template] = {
@@ -247,7 +250,7 @@ def compiled(source: str, language: Language, zone: ZoneInfo) -> jinja2.Template
 
 @cache
 def _environment(language: Language, zone: ZoneInfo) -> jinja2.Environment:
-    """Jinja for plain text, with the filters ``day``, ``moment``, ``count``, ``article`` (on which a rule is based) and one for each phrase in ``phrases.md``."""
+    """Jinja for plain text, with the filters ``day``, ``moment``, ``count``, ``rule_name``, ``article`` (on which a rule is based) and one for each phrase in ``phrases.md``."""
     environment = jinja2.Environment(  # noqa: S701 - the texts are not HTML
         undefined=jinja2.StrictUndefined, trim_blocks=True, finalize=_printed
     )
@@ -286,4 +289,13 @@ def _filters(zone: ZoneInfo, *, is_chinese: bool) -> dict[str, Callable[..., str
         number = context[RULEBOOK].entries[rule].article
         return f"第{number}条" if is_chinese else f"Art. {number}"
 
-    return {"day": day, "moment": moment, "count": count, "article": article}
+    def rule_name(key: str) -> str:
+        return RULE_NAMES.get(key, Text(key, key)).in_language("zh" if is_chinese else "en")
+
+    return {
+        "day": day,
+        "moment": moment,
+        "count": count,
+        "article": article,
+        "rule_name": rule_name,
+    }

@@ -1,0 +1,58 @@
+"""Rules that the organ changes without a ballot. A second officer agrees, and all members hear the old and the new values."""
+
+from datetime import date
+
+from shared.db.pending import ask_second
+from shared.kernel.pending import Change, Question
+
+from services.amendments.domain.house_rules import changed_keys, changes_between, ends_rule_of_two
+from services.amendments.usecases.convention import rule_value
+from shared.contracts.second_officer import RuleOnArticle, RulesChanged
+from shared.db.work import Work
+from shared.kernel.actor import Role
+from shared.kernel.ids import new_id
+from shared.kernel.rulebook import Rulebook
+from shared.kernel.text import Text
+
+
+async def ask_about_rules(
+    work: Work, title: Text, before: Rulebook, after: Rulebook, on: date, *besides: Change
+) -> None:
+    """Let the act wait for a second officer. ``besides``: what else it changes.
+
+    That one officer is to be enough from the day ``on``, all members hear at once.
+    """
+    is_public = ends_rule_of_two(before, after)
+    question = Question(
+        title=title,
+        changes=(*besides, *changes_between(before, after)),
+        roles=frozenset({Role.SECRETARY, Role.REGISTRAR}),
+        slow_if_alone=is_public,
+    )
+    entered = _news(before, after, on).model_copy(update={"stage": "entered"})
+    await ask_second(work, question, *([entered] if is_public else []))
+
+
+async def tell_of_rules(work: Work, before: Rulebook, after: Rulebook, on: date) -> None:
+    """Give all members a notice if rules have other values from the day ``on``."""
+    if changed_keys(before, after):
+        await work.announce(_news(before, after, on))
+
+
+def _news(before: Rulebook, after: Rulebook, on: date) -> RulesChanged:
+    old, new = before.entries, after.entries
+    return RulesChanged(
+        change_id=new_id("chg"),
+        stage="decided",
+        effective_on=on,
+        changes=[
+            RuleOnArticle(
+                key=k,
+                before=rule_value(old[k].value),
+                after=rule_value(new[k].value),
+                article=new[k].article,
+            )
+            for k in changed_keys(before, after)
+        ],
+        ends_rule_of_two=ends_rule_of_two(before, after),
+    )

@@ -1,0 +1,83 @@
+"""Corrections, ended mandates, endings and claim codes that wait for a second registrar, and who has an interest in them."""
+
+from collections.abc import Sequence
+from typing import Any
+
+from sqlalchemy import Row
+
+from shared.db.work import Reading
+from shared.kernel.actor import Subject
+
+
+async def interests_of(reading: Reading, officer: Subject) -> frozenset[str]:
+    """The units of which an officer holds any mandate, will hold one, or held one when they left."""
+    rows = await reading.rows(
+        """
+        SELECT m.member_id FROM mandates m JOIN periods p ON p.id = m.period_id
+        WHERE m.subject = :officer
+          AND coalesce(least(m.valid_until, m.removed_at), 'infinity') > coalesce(p.ended_at, procedure_now())
+          AND NOT EXISTS (SELECT FROM periods later WHERE later.member_id = p.member_id AND later.opened_version > p.opened_version)
+        """,
+        officer=str(officer),
+    )
+    return frozenset(row.member_id for row in rows)
+
+
+async def units_of_unreleased(reading: Reading, batch_id: str) -> list[str]:
+    """The units for which a batch has a claim code that waits for its release."""
+    rows = await reading.rows(
+        "SELECT member_id FROM claim_codes WHERE batch_id = :batch_id AND released_by IS NULL AND superseded_at IS NULL",
+        batch_id=batch_id,
+    )
+    return [row.member_id for row in rows]
+
+
+async def batches_about(reading: Reading, units: Sequence[str]) -> frozenset[str]:
+    """The batches that have a claim code for one of these units, which waits for its release."""
+    rows = await reading.rows(
+        "SELECT batch_id FROM claim_codes WHERE member_id = ANY(:units) AND released_by IS NULL AND superseded_at IS NULL",
+        units=list(units),
+    )
+    return frozenset(row.batch_id for row in rows)
+
+
+async def waiting_entries(reading: Reading) -> Sequence[Row[Any]]:
+    """All that waits: its ``path``, ``since`` when, the ``units`` concerned, and the names of the first, unless there are many.
+
+    ``entered_by`` is a subject as text.
+    """
+    return await reading.rows(
+        """
+        WITH entries AS (
+            SELECT 'members/' || id AS path, updated_at AS since, ARRAY[id::text] AS units, id AS named,
+                   concat(correction #>> '{entered_by,issuer}', ' ', correction #>> '{entered_by,sub}') AS entered_by
+            FROM members WHERE correction IS NOT NULL
+          UNION ALL
+            SELECT 'members/' || u.id || '/representatives/' || m.id, u.updated_at, ARRAY[u.id::text], u.id,
+                   concat(m.revocation #>> '{entered_by,issuer}', ' ', m.revocation #>> '{entered_by,sub}')
+            FROM mandates m JOIN periods p ON p.id = m.period_id JOIN members u ON u.id = m.member_id
+            WHERE m.revocation IS NOT NULL AND p.ending_id IS NULL
+              AND coalesce(least(m.valid_until, m.removed_at), 'infinity') > procedure_now()
+          UNION ALL
+            SELECT 'endings/' || e.id, e.announced_at, ARRAY[e.member_id, e.successor_id]::text[], e.member_id,
+                   concat(who ->> 'issuer', ' ', who ->> 'sub')
+            FROM endings e LEFT JOIN periods p ON p.ending_id = e.id,
+                 LATERAL coalesce(e.reversal -> 'entered_by', e.entered_by) AS who
+            WHERE e.outcome IS NULL AND CASE
+                WHEN p.id IS NULL THEN e.confirmed_by IS NULL AND (e.entered_by IS NOT NULL OR json_array_length(e.objections) > 0)
+                ELSE e.reversal IS NOT NULL
+                     AND NOT EXISTS (SELECT FROM periods later WHERE later.member_id = p.member_id AND later.opened_version > p.opened_version)
+            END
+          UNION ALL
+            SELECT 'claim-codes/' || batch_id, min(issued_at), array_agg(member_id::text),
+                   CASE WHEN count(*) = 1 THEN min(member_id) END, min(issued_by)
+            FROM claim_codes c
+            WHERE released_by IS NULL AND superseded_at IS NULL AND expires_at > procedure_now()
+            GROUP BY batch_id HAVING EXISTS (SELECT FROM claim_codes opened WHERE opened.id = c.batch_id)
+        )
+        SELECT entries.*, names.* FROM entries LEFT JOIN LATERAL (
+            SELECT legal_name_zh, legal_name_en FROM particulars WHERE member_id = named AND NOT is_pending
+            ORDER BY valid_from DESC, entered_version DESC LIMIT 1
+        ) names ON true
+        """
+    )

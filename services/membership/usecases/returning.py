@@ -1,0 +1,61 @@
+"""A unit that had left comes back. Whoever acts for it then gets its record, so its former people hear of it."""
+
+from shared.db.pending import ask_second
+from shared.kernel.pending import Change, Question
+
+from services.membership.domain.application import Application
+from services.membership.domain.member import Member
+from services.membership.domain.particulars import Particulars, in_effect
+from services.membership.store import members
+from shared.contracts.second_officer import ReturnRequested
+from shared.db.rulebooks import rulebook_in_force
+from shared.db.work import Work
+from shared.kernel.actor import Role
+from shared.kernel.ids import new_id
+from shared.kernel.text import Text
+
+COMPARED = ("legal_name_zh", "legal_name_en", "legal_representative", "contact_email")
+
+
+async def ask_about_return(work: Work, application: Application) -> None:
+    """Let the approval wait for a second registrar if the unit was a member before."""
+    former = await members.lock_entity(work, application.identifier)
+    if former is None:
+        return
+    was, becomes = _last_particulars(former), application.particulars
+    question = Question(
+        title=Text(f"让{was.legal_name_zh}重新加入", f"Let {was.legal_name_en} join again"),
+        changes=(
+            *(Change(name, getattr(was, name), getattr(becomes, name)) for name in COMPARED),
+            Change(
+                "legal_representative_subject", None, application.legal_representative_subject.sub
+            ),
+        ),
+        roles=frozenset({Role.REGISTRAR}),
+        members=(former.id,),
+        parties=application.parties | former.cancellation_deciders,
+    )
+    is_decided = not (await rulebook_in_force(work)).has_four_eyes
+    news = news_of_return(former, becomes, is_decided=is_decided)
+    if second := await ask_second(work, question, news):
+        application.handlers |= {second}
+
+
+def news_of_return(former: Member, becomes: Particulars, *, is_decided: bool) -> ReturnRequested:
+    """The e-mail to the last contact address of a unit. Make it before the unit is a member again."""
+    was = _last_particulars(former)
+    return ReturnRequested(
+        comeback_id=new_id("ret"),
+        email=was.contact_email,
+        legal_name_zh=was.legal_name_zh,
+        legal_name_en=was.legal_name_en,
+        member_id=former.id,
+        legal_representative=becomes.legal_representative,
+        is_decided=is_decided,
+    )
+
+
+def _last_particulars(former: Member) -> Particulars:
+    """What it had planned for a day after its exit never applied."""
+    ended = former.periods[-1].ended
+    return in_effect(former.particulars, ended.effective_on if ended else None)[-1].particulars
