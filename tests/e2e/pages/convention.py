@@ -24,6 +24,14 @@ SUPPORT = {
 """A quarter of the members must support a proposal."""
 
 
+async def agree_as(they: Visitor, hint: str) -> None:
+    """A second officer agrees to the act whose page the first one has just got."""
+    act = they.path
+    await they.become(hint)
+    await they.open(act)
+    await they.do("Agree")
+
+
 async def found_the_convention(they: Visitor) -> None:
     """The secretary imports the text, its initiating unit signs it, and it comes into force (Art. 26, 31)."""
     await they.become("secretary")
@@ -34,7 +42,9 @@ async def found_the_convention(they: Visitor) -> None:
         "Import the published text",
         {**published, **SUPPORT, "text": text["text"], "awaits_founding": True},
     )
-    await they.follow("Continue")
+    await agree_as(they, "secretary-2")
+    await they.become("secretary")
+    await they.open("/convention")
     await they.follow("It comes into force after")
     unit = {
         "legal_name_zh": "发起单位有限公司",
@@ -111,6 +121,19 @@ async def give_up_proposals(they: Visitor) -> None:
     await they.do("Save the draft")
     await they.do("Submit the proposal")
     await they.do("Withdraw")
+
+
+async def change_a_house_rule(they: Visitor) -> None:
+    """The secretary sets a term, a registrar agrees (Art. 30)."""
+    await they.become("secretary")
+    await they.open("/interpretations")
+    said = {"provision_id": "Article 19", "text.zh": "三十五日。", "reasons.zh": "原期限过短。"}
+    rule = {"rule_changes.0.key": "Answer to the inspection", "rule_changes.0.value.days": "35"}
+    await they.do("Issue an interpretation", {**said, **rule})
+    await they.sees("35 days")
+    await agree_as(they, "registrar")
+    await they.open("/rulebook")
+    await they.sees("35 days")
 
 
 async def explain_the_convention(they: Visitor) -> None:

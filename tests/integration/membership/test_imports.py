@@ -13,6 +13,7 @@ from shared.contracts.membership import MemberAcceded, RepresentativeAppointed
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.kernel.chain import EMPTY_HEAD, next_head
 from tests.integration.membership.office import DAY, Json, Office, Unit, deciders
+from tests.integration.membership.test_reactions import one_registrar_decides
 from tests.support.data import given
 from tests.support.suite import ISSUER
 
@@ -129,6 +130,7 @@ async def test_import_closes_the_applications_of_its_members(office: Office) -> 
 
 async def test_import_of_a_former_member_opens_a_new_period_on_its_record(office: Office) -> None:
     """The new period must not start before the earlier one ended. The earlier mandates stay ended."""
+    await one_registrar_decides(office)
     unit = await office.member()
     await office.withdraw(unit)
     left_on = await office.today()

@@ -35,6 +35,7 @@ from shared.db.migrations import upgrade
 from shared.db.roster import members_at, watermark
 from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
 from shared.db.roster_check import check_roster
+from shared.db.rulebooks import keep_rulebook
 from shared.db.work import Database, Work
 from shared.kernel.actor import Actor, Role, Scope, Subject
 from shared.kernel.chain import EMPTY_HEAD
@@ -42,6 +43,7 @@ from shared.kernel.errors import Refusal
 from shared.kernel.ids import new_id
 from shared.kernel.versions import ANY_VERSION
 from tests.integration.membership.office import Unit, particulars_of
+from tests.integration.membership.test_reactions import one_is_enough
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.suite import ISSUER
 
@@ -90,6 +92,8 @@ class Membership(RuleBasedStateMachine):
 
     @initialize()
     def all_units_are_members(self) -> None:
+        """One registrar is enough here, so that units can return."""
+        self.run(self.attempt(lambda work: keep_rulebook(work, one_is_enough(work.now))))
         for unit in UNITS:
             self.becomes_a_member(unit)
 

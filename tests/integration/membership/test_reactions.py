@@ -83,11 +83,16 @@ def in_force(instant: datetime, version: int, **days: int) -> RulebookInForce:
 
 async def one_registrar_decides(office: Office, **days: int) -> None:
     """Publish the rulebook of an association with only one officer. ``days`` sets terms, as in ``in_force``."""
-    event = in_force(await office.now(), 2, **days)
+    await office.tell(office.amendments, one_is_enough(await office.now(), **days))
+
+
+def one_is_enough(at: datetime, **days: int) -> RulebookInForce:
+    """That rulebook, as version 2."""
+    event = in_force(at, 2, **days)
     (rule,) = (entry for entry in event.entries if entry.key == "organ.four_eyes")
     one = rule.model_copy(update={"value": rule.value.model_copy(update={"numerator": 1})})
     entries = [one if entry is rule else entry for entry in event.entries]
-    await office.tell(office.amendments, event.model_copy(update={"entries": entries}))
+    return event.model_copy(update={"entries": entries})
 
 
 def _event_value(value: Ratio | Term) -> RatioValue | TermValue:
