@@ -58,4 +58,5 @@ def news_of_return(former: Member, becomes: Particulars, *, is_decided: bool) ->
 def _last_particulars(former: Member) -> Particulars:
     """What it had planned for a day after its exit never applied."""
     ended = former.periods[-1].ended
-    return in_effect(former.particulars, ended.effective_on if ended else None)[-1].particulars
+    *_, last = in_effect(former.particulars, ended.effective_on if ended else None)
+    return last.particulars
