@@ -12,7 +12,7 @@ E = TypeVar("E", bound=Event)
 ANNOUNCED = [
     CATALOG[type_].event for type_, t in TEMPLATES.items() if not t.to.startswith(TO_ADDRESS)
 ]
-TO_OFFICERS = [event for event in ANNOUNCED if TEMPLATES[event.type].to.startswith(TO_ROLE)]
+TO_OFFICERS = [event for event in ANNOUNCED if TO_ROLE in TEMPLATES[event.type].to]
 TO_ALL = [event for event in ANNOUNCED if not TEMPLATES[event.type].to]
 TO_ONE_UNIT = [event for event in ANNOUNCED if event not in (*TO_ALL, *TO_OFFICERS)]
 
@@ -32,6 +32,6 @@ def announced(type_: type[E], unit: str = "", **changes: Any) -> E:
     to = TEMPLATES[type_.type].to
     if to == "audience":
         data |= {"audience": "members", "sector": None, "members": [{"member_id": unit}]}
-    elif to != "member_id" and to and not to.startswith((TO_ROLE, TO_ADDRESS)):
+    elif to != "member_id" and to and TO_ROLE not in to and not to.startswith(TO_ADDRESS):
         data[to] = [{"member_id": unit}]
     return type_.model_validate(data | changes)
