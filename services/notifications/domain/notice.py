@@ -120,7 +120,7 @@ class Notice:
 class NoticeReading:
     """When one member first read and first acknowledged one notice, and who did so.
 
-    The officers with a role read their notices together: ``member_id`` is then the role.
+    Each officer reads for themselves: ``member_id`` then stands for the person.
     """
 
     notice_id: str

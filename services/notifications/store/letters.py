@@ -7,6 +7,7 @@ from typing import Any
 from sqlalchemy import (
     ARRAY,
     Text,
+    and_,
     any_,
     bindparam,
     case,
@@ -15,6 +16,7 @@ from sqlalchemy import (
     func,
     literal,
     null,
+    or_,
     select,
     update,
 )
@@ -109,6 +111,17 @@ _FORGET_ONE = delete(letters).where(letters.c.id == bindparam("id"))
 _FORGET_MORNINGS = delete(letters).where(
     letters.c.due_at.is_not(None), letters.c.officer == bindparam("officer")
 )
+_IS_CALL = and_(
+    letters.c.due_at.is_not(None),
+    func.lower(letters.c.address) == bindparam("old", type_=Text),
+    or_(
+        letters.c.officer.is_not(None),
+        letters.c.link.startswith("/v1/officers"),
+        and_(letters.c.link == "/v1/", letters.c.id.startswith("evt")),
+    ),
+)
+_FORGET_CALLS = delete(letters).where(_IS_CALL)
+_MOVE_CALLS = update(letters).where(_IS_CALL).values(address=bindparam("new", type_=Text))
 _HAS_FAILED = select(
     exists().where(
         letters.c.member_id == bindparam("member_id"),
@@ -166,6 +179,11 @@ async def forget(work: Work, id: str) -> None:
 async def forget_mornings(work: Work, officer: Subject) -> None:
     """Delete the letters that still wait for an officer."""
     await work.run(_FORGET_MORNINGS, officer=officer)
+
+
+async def redirect_calls(work: Work, old: str, new: str | None) -> None:
+    """Send the letters that still call an officer or a person from outside to work to the address ``new``, or not at all."""
+    await work.run(_FORGET_CALLS if new is None else _MOVE_CALLS, old=old.lower(), new=new)
 
 
 async def has_failed(work: Work, member_id: str, representative_id: str) -> bool:

@@ -140,7 +140,7 @@ async def read_notice(reading: Reading, notice_id: str) -> Notice:
 
 
 async def lock_reading(work: Work, notice_id: str, member_id: str) -> NoticeReading:
-    """What a member or a role has done with a notice, locked. Creates the row if there is none."""
+    """What a member or an officer has done with a notice, locked. Creates the row if there is none."""
     return NoticeReading(*await work.row(_LOCK_READING, notice_id=notice_id, member_id=member_id))
 
 

@@ -1,7 +1,7 @@
 """Where officers hear in the morning that something waits for them. Each has one address."""
 
 import hashlib
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import datetime
 from typing import Any
 
@@ -16,21 +16,25 @@ from shared.kernel.actor import Actor, Subject
 _SUBJECT: Any = bindparam("subject", type_=officer_emails.c.subject.type)
 _OWN = select(officer_emails).where(officer_emails.c.subject == _SUBJECT)
 _END = delete(officer_emails).where(officer_emails.c.subject == _SUBJECT)
-_END_ONE = delete(officer_emails).where(
-    func.encode(func.sha256(func.convert_to(cast(officer_emails.c.subject, Text), "UTF8")), "hex")
-    == bindparam("digest", type_=Text)
+_DIGEST = func.encode(
+    func.sha256(func.convert_to(cast(officer_emails.c.subject, Text), "UTF8")), "hex"
 )
-_HAS_NEWS = exists().where(
-    cast(notices.c.role, Text) == any_(officer_emails.c.roles),
-    notices.c.issued_at > officer_emails.c.told_at,
-    ~exists().where(
-        and_(
+_END_ONE = delete(officer_emails).where(bindparam("digest", type_=Text) == _DIGEST)
+_HAS_UNREAD = (
+    exists()
+    .where(
+        cast(notices.c.role, Text) == any_(officer_emails.c.roles),
+        ~exists()
+        .where(
             notice_readings.c.notice_id == notices.c.id,
-            notice_readings.c.member_id == notices.c.role,
+            notice_readings.c.member_id.in_([notices.c.role, _DIGEST]),
             notice_readings.c.read_at.is_not(None),
         )
-    ),
+        .correlate_except(notice_readings),
+    )
+    .correlate(officer_emails)
 )
+_HAS_NEWS = _HAS_UNREAD.where(notices.c.issued_at > officer_emails.c.told_at)
 _DUE = (
     select(*officer_emails.c["subject", "address"], _HAS_NEWS.label("has_news"))
     .where(officer_emails.c.due_at <= bindparam("now", type_=Instant))
@@ -43,7 +47,7 @@ _LOOKED = (
 )
 _TOLD = _LOOKED.values(told_at=bindparam("told_at", type_=Instant))
 _IS_AT = and_(officer_emails.c.subject == _SUBJECT, officer_emails.c.address == bindparam("at"))
-_WRITES_TO = select(exists().where(_IS_AT))
+_WRITES_TO = select(officer_emails.c.address).where(_IS_AT, _HAS_UNREAD)
 _REFUSED = (
     update(officer_emails)
     .where(_IS_AT)
@@ -72,13 +76,36 @@ async def set_address(work: Work, actor: Actor, address: str, due_at: datetime) 
     )
 
 
+async def set_roles(work: Work, subject: Subject, roles: Collection[str]) -> None:
+    """Write to this officer about the notices to these roles."""
+    await work.run(
+        "UPDATE officer_emails SET roles = :roles WHERE subject = :subject",
+        subject=str(subject),
+        roles=sorted(roles),
+    )
+
+
+async def move_address(work: Work, subject: Subject, old: str, new: str, due_at: datetime) -> None:
+    """Write to ``new`` instead of ``old``. Another address, which the officer has entered, stays."""
+    await work.run(
+        """
+        UPDATE officer_emails SET address = :new, refusal = NULL, due_at = coalesce(due_at, :due_at)
+        WHERE subject = :subject AND lower(address) = lower(:old)
+        """,
+        subject=str(subject),
+        old=old,
+        new=new,
+        due_at=due_at,
+    )
+
+
 async def end_address(work: Work, subject: Subject) -> None:
     """Write to this officer no more."""
     await work.run(_END, subject=subject)
 
 
 def digest_of(subject: Subject) -> str:
-    """Stands for an officer in the link that ends its e-mail. A subject can be too long for a link."""
+    """Stands for an officer in what it has read, and in the link that ends its e-mail. A subject can be too long for both."""
     return hashlib.sha256(str(subject).encode()).hexdigest()
 
 
@@ -88,7 +115,7 @@ async def end_address_with(work: Work, digest: str) -> None:
 
 
 async def lock_due(work: Work) -> Sequence[Any]:
-    """The addresses for which it is time, locked. ``has_news``: a notice has arrived that nobody has read."""
+    """The addresses for which it is time, locked. ``has_news``: a notice has arrived that the officer has not read."""
     return await work.rows(_DUE)
 
 
@@ -98,7 +125,7 @@ async def note_looked(work: Work, subject: Subject, next_at: datetime, *, told: 
 
 
 async def writes_to(work: Work, subject: Subject, address: str) -> bool:
-    """True if the officer still wants e-mail at this address."""
+    """True if the officer still wants e-mail at this address, and has an unread notice in a present role."""
     return bool(await work.value(_WRITES_TO, subject=subject, at=address))
 
 

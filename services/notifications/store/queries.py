@@ -18,6 +18,7 @@ from sqlalchemy import (
     exists,
     false,
     func,
+    null,
     or_,
     select,
     true,
@@ -40,6 +41,7 @@ from services.notifications.store.audiences import (
 from services.notifications.store.coverage import is_covered
 from services.notifications.store.email_tables import missing_contacts
 from services.notifications.store.muting import is_wanted
+from services.notifications.store.officer_emails import digest_of
 from services.notifications.store.searching import is_sought
 from services.notifications.store.tables import (
     circulars,
@@ -55,7 +57,7 @@ from shared.db.rows import from_row
 from shared.db.statements import NOW, TODAY
 from shared.db.work import Reading
 from shared.http.metrics import Gauges
-from shared.kernel.actor import Actor, Role, member_of
+from shared.kernel.actor import Actor, Role, member_of, subject_of
 from shared.kernel.errors import NotFound
 
 
@@ -79,25 +81,32 @@ def _received(columns: Iterable[ColumnElement[Any]]) -> Select[Any]:
     )
 
 
-def _received_by_officers(columns: Iterable[ColumnElement[Any]]) -> Select[Any]:
-    """The same for the notices addressed to one of ``roles``. All officers with the role read them together.
-
-    They need no acknowledgement.
-    """
-    reading = and_(
-        notice_readings.c.notice_id == notices.c.id,
-        notice_readings.c.member_id == notices.c.role,
+_OFFICER = bindparam("officer", type_=IdText)
+_readings = notice_readings.alias("readings")
+_READ_BY_OFFICER = (
+    select(func.min(_readings.c.read_at))
+    .where(
+        _readings.c.notice_id == notices.c.id,
+        or_(_readings.c.member_id == _OFFICER, _readings.c.member_id == notices.c.role),
     )
+    .correlate(notices)
+    .scalar_subquery()
+)
+"""SQL: when the officer read the notice. The first releases marked it for all officers with the role."""
+
+
+def _received_by_officers(columns: Iterable[ColumnElement[Any]]) -> Select[Any]:
+    """The same for the notices addressed to one of ``roles``, as ``officer`` has read them. They need no acknowledgement."""
     return (
         select(
             *columns,
-            notices.c.role.label("member_id"),
+            _OFFICER.label("member_id"),
             true().label("is_owed"),
             TODAY.label("today"),
-            *notice_readings.c["read_at", "acknowledged_at"],
+            _READ_BY_OFFICER.label("read_at"),
+            null().label("acknowledged_at"),
         )
         .select_from(notices)
-        .outerjoin(notice_readings, reading)
         .where(notices.c.role == any_(bindparam("roles", type_=ARRAY(String))))
     )
 
@@ -105,7 +114,7 @@ def _received_by_officers(columns: Iterable[ColumnElement[Any]]) -> Select[Any]:
 def reader(actor: Actor) -> dict[str, Any]:
     """The parameters of the inbox queries that say whose inbox it is."""
     if actor.roles:
-        return {"roles": sorted(actor.roles)}
+        return {"roles": sorted(actor.roles), "officer": digest_of(subject_of(actor))}
     return {"member_id": member_of(actor), "subject": actor.subject}
 
 
@@ -141,7 +150,11 @@ _INBOX_FILTERS = {
     "earlier": and_(notices.c.register_version < _END_OF_MANDATE, is_covered(earlier=True)),
     "q": is_sought(notices),
 }
-_OF_OFFICERS = _INBOX_FILTERS | {"roles": true(), "unacknowledged": false()}
+_OF_OFFICERS = _INBOX_FILTERS | {
+    "roles": true(),
+    "unread": _READ_BY_OFFICER.is_(None),
+    "unacknowledged": false(),
+}
 
 
 def _chosen(columns: Iterable[ColumnElement[Any]], filters: frozenset[str]) -> Select[Any]:
@@ -184,7 +197,7 @@ def _one(filters: frozenset[str]) -> Select[Any]:
 
 
 async def get_notice(reading: Reading, notice_id: str, actor: Actor) -> Any:
-    """The row of a notice addressed to the caller, and what its unit or role has done with it. Raises NotFound."""
+    """The row of a notice addressed to the caller, and what its unit or the officer has done with it. Raises NotFound."""
     row = await reading.row(_one(whose(actor)), id=notice_id, **reader(actor))
     if row is None:
         raise NotFound
@@ -208,10 +221,9 @@ def all_read(filters: frozenset[str]) -> Insert:
 
 @cache
 def _counts(filters: frozenset[str]) -> Select[int, int]:
-    unacknowledged = (_OF_OFFICERS if "roles" in filters else _INBOX_FILTERS)["unacknowledged"]
+    conditions = _OF_OFFICERS if "roles" in filters else _INBOX_FILTERS
     return _chosen([], filters).with_only_columns(
-        func.count().filter(_IS_UNREAD).label("unread"),
-        func.count().filter(unacknowledged).label("unacknowledged"),
+        *(func.count().filter(conditions[n]).label(n) for n in ("unread", "unacknowledged"))
     )
 
 

@@ -91,7 +91,7 @@ MANDATE_EMAIL = read_template(FOLDER / "mandate_email.md")
 """The e-mail to a person who can act for a member. It is no notice, because the person gets it, and not the member."""
 
 OFFICER_EMAIL = read_template(FOLDER / "officer_email.md")
-"""The e-mail that tells an officer in the morning that something waits. It names nothing, because roles end without notice."""
+"""The e-mail that tells an officer in the morning that something waits. It names nothing, because roles at the association's own provider end without notice."""
 
 CONTACT_REPLACED = read_template(FOLDER / "contact_replaced.md")
 """The e-mail to the former contact address of a member."""

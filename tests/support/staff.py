@@ -1,0 +1,33 @@
+"""Tells one service of officers, as the membership service does."""
+
+from shared.contracts.base import envelope
+from shared.contracts.membership_officers import OfficerChanged
+from shared.kernel.actor import Role
+from shared.kernel.ids import new_id
+from tests.support.office import ServiceOffice
+from tests.support.parts import hear
+from tests.support.suite import ISSUER
+
+
+async def enter_officer(
+    office: ServiceOffice, sub: str, *roles: Role, case: str | None = None, account: str = ""
+) -> None:
+    """From now on, ``sub`` has these roles, or this one case. Without either, the person has left."""
+    async with office.database.begin() as work:
+        known = await work.row(
+            "SELECT id, version FROM officers WHERE subject = :subject", subject=f"{ISSUER} {sub}"
+        )
+    id, version = known or (new_id("ofc"), 0)
+    changed = OfficerChanged(
+        officer_id=id,
+        subject_issuer=ISSUER,
+        subject_sub=sub,
+        name=sub,
+        account=account or sub,
+        roles=list(roles),
+        only_case=case,
+        changed_in=None,
+        version=version + 1,
+    )
+    news = envelope(changed, id=new_id("evt"), sequence=changed.version, time=work.now)
+    await hear(office.database, office.service.reactions, [news])
