@@ -57,6 +57,8 @@ async def read_calendar(api: Api, secret: str, words: Words, zone: ZoneInfo) -> 
         today = datetime.fromisoformat(part["until"]).astimezone(zone) - timedelta(days=91)
         for due in part["items"]:
             calendar.add_component(_event(due, today, words))
+    if not calendar.subcomponents:
+        calendar.add_component(_nothing(today, words))
     return bytes(calendar.to_ical())
 
 
@@ -72,6 +74,17 @@ async def _part(api: Api, path: str) -> Any:
         if refusal.status in HIDDEN:
             return None
         raise
+
+
+def _nothing(today: datetime, words: Words) -> Event:
+    """A calendar must have an entry (RFC 5545, 3.6). This one lies far back, where it is in nobody's way."""
+    event = Event()
+    event.add("uid", "nothing@gongyue")
+    event.add("dtstamp", today)
+    event.add("dtstart", date(2020, 1, 1))
+    event.add("transp", "TRANSPARENT")
+    event.add("summary", str(words.text("目前没有期限", "Nothing is due")))
+    return event
 
 
 def _event(due: Mapping[str, Any], today: datetime, words: Words) -> Event:

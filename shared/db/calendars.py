@@ -6,6 +6,7 @@ from typing import Any
 from sqlalchemy import Column, Index, String, Table, bindparam, delete, select
 
 from shared.db.base import IdText, Instant, SubjectText, new_metadata
+from shared.db.officers import officers
 from shared.db.work import Reading, Work
 from shared.kernel.actor import Actor
 
@@ -26,8 +27,12 @@ _END = delete(calendars).where(
     calendars.c.subject == bindparam("subject", type_=calendars.c.subject.type),
     calendars.c.member_id.is_not_distinct_from(_member_id),
 )
-_OWNER = select(calendars.c.subject, calendars.c.member_id).where(
-    calendars.c.digest == bindparam("digest")
+_OWNER = (
+    select(*calendars.c["subject", "member_id"], *officers.c["roles", "only_case"])
+    .outerjoin(
+        officers, (officers.c.subject == calendars.c.subject) & calendars.c.member_id.is_(None)
+    )
+    .where(calendars.c.digest == bindparam("digest"))
 )
 
 
@@ -43,10 +48,16 @@ async def end_calendar(work: Work, actor: Actor) -> None:
     await work.run(_END, subject=actor.subject, member_id=actor.member_id)
 
 
-async def owner_of(reading: Reading, secret: str) -> Actor | None:
-    """Who has the calendar with this secret. The owner has no roles here, because they end without notice."""
+async def owner_of(reading: Reading, secret: str) -> tuple[Actor, bool] | None:
+    """Who has the calendar with this secret, with the roles of today, and whether the suite keeps this person's roles.
+
+    Roles from the association's own provider do not count here, because they end without notice.
+    """
     row = await reading.row(_OWNER, digest=_digest(secret))
-    return None if row is None else Actor(row.subject, member_id=row.member_id)
+    if row is None:
+        return None
+    owner = Actor(row.subject, frozenset(row.roles or ()), row.member_id, only_case=row.only_case)
+    return owner, row.roles is not None
 
 
 def _digest(secret: str) -> str:

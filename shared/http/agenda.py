@@ -1,6 +1,7 @@
 """The routes ``/v1/<service>-agenda``: each service lists what falls due in its part. Pages and calendars join the parts."""
 
 from collections.abc import Awaitable, Callable, Iterable, Sequence
+from dataclasses import replace
 from datetime import date, datetime, timedelta
 from typing import Annotated, Any, Literal
 
@@ -16,7 +17,7 @@ from shared.http.route import WorkRoute
 from shared.http.strict import Body
 from shared.http.views import BasisOut, View, sent, shown
 from shared.http.withheld import WithheldActions, WithheldOut
-from shared.kernel.actor import Actor, Former, Scope
+from shared.kernel.actor import TOKEN_ROLES, Actor, Former, Scope
 from shared.kernel.agenda import LONG_AGO, Due, Span
 from shared.kernel.errors import NotFound
 from shared.kernel.terms import civil_day, end_of
@@ -155,7 +156,9 @@ def agenda_router(service: str, allowed: Access, coming: Coming) -> APIRouter:
 
 
 def _add_calendar(router: APIRouter, service: str, allowed: Access, coming: Coming) -> None:
-    own: dict[str, Any] = {"status_code": 204, "dependencies": [Depends(allowed)]}
+    # An officer keeps the address when the roles change, so each service must know it.
+    owners = replace(allowed, roles=TOKEN_ROLES)
+    own: dict[str, Any] = {"status_code": 204, "dependencies": [Depends(owners)]}
     everyone = [Depends(PUBLIC_ACCESS)]
 
     @router.put("/calendar", name=f"open_{service}_calendar", summary="Open a calendar", **own)
@@ -182,25 +185,30 @@ def _add_calendar(router: APIRouter, service: str, allowed: Access, coming: Comi
         limit: Limit = MOST,
         after: After = None,
     ) -> AgendaOut:
-        """What binds its owner by name or as a representative, without titles: other companies store calendars."""
+        """What binds its owner by name, as a representative or in today's roles, without titles: other companies store calendars.
+
+        Roles from your own provider do not count, because the suite does not hear when they end.
+        """
         represented = request.app.state.service.represented
-        owner = await _owner(reading, secret, allowed, represented)
+        owner, mine = await _owner(reading, secret, allowed, represented)
         until = await _end_of_day(reading, DAYS)
-        span = Span(until, limit, after or LONG_AGO, mine=owner.member_id is not None)
+        span = Span(until, limit, after or LONG_AGO, mine)
         found = await coming(reading, owner, span)
         return _agenda(span, found, public_url, reading, with_titles=False)
 
 
-async def _owner(reading: Reading, secret: str, allowed: Access, represented: Represented) -> Actor:
-    """The owner of a calendar. Raises NotFound, also if its mandate has ended."""
-    owner = await owner_of(reading, secret)
+async def _owner(
+    reading: Reading, secret: str, allowed: Access, represented: Represented
+) -> tuple[Actor, bool]:
+    """The owner of a calendar, and whether it has only duties. Raises NotFound, also if its mandate has ended."""
+    owner, is_officer = await owner_of(reading, secret) or (None, False)
     if owner is None or owner.subject is None:
         raise NotFound
     if owner.member_id is not None:
         given = owner.subject, allowed.scope or Scope.ALL, Former(allowed.former), owner.member_id
         if not await represented(reading, *given):
             raise NotFound
-    return owner
+    return owner, is_officer or owner.member_id is not None
 
 
 async def _end_of_day(reading: Reading, days: int) -> datetime:
