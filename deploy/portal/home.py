@@ -6,9 +6,9 @@ from dataclasses import replace
 from typing import Any
 
 from deploy.portal import duties, first_steps
-from deploy.portal.api import Api
+from deploy.portal.api import NO_MEMBER, Api
 from deploy.portal.duties import MORE, YOU, Duty, Item, of_agenda, of_object, of_status
-from deploy.portal.pages import DECIDERS, IN_BALLOTS, IN_CASES, OFFICERS, Page
+from deploy.portal.pages import DECIDERS, IN_BALLOTS, OFFICERS, Page
 from deploy.portal.reading import read
 
 MOST_UNITS = 10
@@ -19,11 +19,16 @@ MOST_DUTIES = 20
 
 _MINE = f"mine=true&days=366&limit={MOST_DUTIES}"
 AGENDAS = {
-    "cases": f"member case_officer mediator: cases-agenda?{_MINE}",
+    "cases": f"signed-in: cases-agenda?{_MINE}",
     "ballots": f"member {DECIDERS}: amendments-agenda?{_MINE}",
     "register": f"member guest {DECIDERS}: membership-agenda?{_MINE}",
     "circulars": f"member {DECIDERS}: notifications-agenda?{_MINE}",
 }
+
+_AS_PERSON = {"cases": f"{AGENDAS['cases']}&overdue=true"}
+"""A representative can be named to judge a case, and does that for no unit."""
+
+_YOURSELF = {"member_id": NO_MEMBER, "legal_name_zh": "您本人", "legal_name_en": "yourself"}
 
 QUEUES = {
     "entries": ("registrar", "members?awaits_registrar=true", "awaits_registrar"),
@@ -50,7 +55,7 @@ LISTS = {
     "supervised": "authority: cases-agenda?overdue=true&days=1&limit=20",
 }
 
-_OF_CASES = f"{IN_CASES}: cases-agenda"
+_OF_CASES = "signed-in: cases-agenda"
 AGENDA_OF = {
     **dict.fromkeys(("disputes", "reports", "violation-cases"), _OF_CASES),
     **dict.fromkeys(("inspections", "assessments"), _OF_CASES),
@@ -67,9 +72,10 @@ async def read_work(api: Api, shown: Mapping[str, Any], missed: set[str]) -> dic
     ``shown``: the results of its calls. ``missed``: the calls without an answer. One service must not hide the duties in others.
     """
     me = api.visitor
-    found, own, progress = await asyncio.gather(
+    found, own, as_person, progress = await asyncio.gather(
         _read(api, LISTS, missed),
         _read_agendas(api, missed),
+        _read(api.acting_for(NO_MEMBER), _AS_PERSON if me.is_one_of("member") else {}, missed),
         _read(api, {} if missed else first_steps.calls_for(shown), missed),
     )
     units = {one["member_id"]: one for one in _listed(found["mandates"])}
@@ -80,6 +86,7 @@ async def read_work(api: Api, shown: Mapping[str, Any], missed: set[str]) -> dic
     )
     chosen = units.get(me.member) if others else None
     waiting = [*duties.of_unit(own, chosen), *_in_lists(found), *_supervised(found)]
+    waiting += duties.of_unit(as_person.values(), _YOURSELF)
     for unit, agendas in zip(included, theirs, strict=True):
         waiting += duties.of_unit(agendas, unit)
     steps = [] if missed else first_steps.steps_for(me, units.get(me.member), {**shown, **progress})

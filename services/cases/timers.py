@@ -4,11 +4,13 @@ from services.cases.store.documents import delete_unfiled, next_unfiled_at
 from services.cases.store.matters import due_matters, next_due_at
 from services.cases.usecases.deadlines import apply_deadlines, catch_up
 from services.cases.usecases.mornings import next_morning_at, tell_officers
+from services.cases.usecases.officers import call_outsiders
 from shared.timers import Timer, in_one_transaction, in_separate_transactions
 
 TIMERS = (
     Timer("run_deadlines", in_separate_transactions(due_matters, apply_deadlines), next_due_at),
     Timer("tell_officers", in_one_transaction(tell_officers), next_morning_at, 60),
+    Timer("call_outsiders", in_one_transaction(call_outsiders), every_seconds=60),
     Timer("catch_up", in_one_transaction(catch_up), every_seconds=600),
     Timer("clear_unfiled_documents", in_one_transaction(delete_unfiled), next_unfiled_at, 60),
 )

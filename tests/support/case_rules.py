@@ -29,7 +29,10 @@ OF_ORGAN = {f"violation.{word}_term" for word in ("screening", "investigation", 
 class Reader:
     """A caller with the properties that the visibility rules depend on."""
 
-    def __init__(self, caller: Caller, subject: str, *, unit: str = "", role: str = "") -> None:
+    def __init__(
+        self, caller: Caller, subject: str, *, unit: str = "", role: str = "", case: str = ""
+    ) -> None:
+        self.case = case
         self.caller = caller
         self.subject = subject
         self.unit = unit
@@ -53,6 +56,10 @@ def readers_of(walk: Walk, issuer: str) -> list[Reader]:
         *(
             Reader(c, f"{issuer} mediator {n}", role="mediator")
             for n, c in enumerate(walk.mediators)
+        ),
+        *(
+            Reader(walk.outsiders[n], f"{issuer} outsider {n}", role="outsider", case=case)
+            for n, case in walk.named.items()
         ),
         Reader(walk.authority, f"{issuer} authority", role="authority"),
     ]
@@ -82,7 +89,9 @@ class Truth:
         """The entries that ``reader`` should see."""
         by_role = {"case_officer": "organ", "authority": "authority"}.get(reader.role)
         hidden = {m.id for m in self.matters.values() if self._is_recused(reader, m)}
-        if by_role:
+        if reader.case:
+            seen = self._of_outsider(reader)
+        elif by_role:
             seen = [e for e in self.entries if by_role in e.visible_to]
         else:
             parts = {row.matter_id: row for row in self.people if row.holder in reader.holders}
@@ -94,6 +103,17 @@ class Truth:
                 and (part.until is None or e.entered_at <= part.until)
             ]
         return {(e.matter_id, e.number) for e in seen if e.matter_id not in hidden}
+
+    def _of_outsider(self, reader: Reader) -> list[Any]:
+        """What the organ sees of the one case, while it is open and the person's part is not over."""
+        entries = [e for e in self.entries if e.matter_id == reader.case]
+        first = next((e.number for e in entries if e.subject == reader.subject), len(entries))
+        is_over = self.matters[reader.case].status in (
+            "published",
+            "discontinued",
+            "joined",
+        ) or any(e.action in ("publication", "reconsideration-request") for e in entries[first:])
+        return [] if is_over else [e for e in entries if "organ" in e.visible_to]
 
     def _is_recused(self, reader: Reader, matter: Any) -> bool:
         return not reader.unit and any(
@@ -182,6 +202,7 @@ async def _read_everything(reader: Reader) -> list[tuple[str, dict[str, Any]]]:
     found = []
     for prefix, kind in KINDS.items():
         allowed = reader.role != "mediator" if prefix != "dsp" else reader.role in ("", "mediator")
+        allowed = prefix in ("rpt", "cas") if reader.case else allowed
         for matter in await _pages(reader.caller, f"/v1/{kind}") if allowed else ():
             docket = await _pages(reader.caller, f"/v1/{kind}/{matter['id']}/docket")
             found += [(matter["id"], entry) for entry in docket]

@@ -15,8 +15,10 @@ from services.cases.domain.lifecycle import PROCEDURES, Action, Capacity
 from shared.kernel.actor import Role
 from tests.support.case_offers import ask_as_offered
 from tests.support.case_office import CaseOffice
+from tests.support.staff import enter_officer
 
 OFFICERS, MEDIATORS = 10, 3
+OUTSIDERS = 3
 FORWARD: dict[str, tuple[str, ...]] = {
     "consultation": ("mediation-consent", "mediation-consent", "response", "offer-refusal"),
     "mediation": ("offer", "acceptance"),
@@ -58,6 +60,8 @@ class Walk:
         self.mediators = [
             office.app.as_(f"mediator {number}", Role.MEDIATOR) for number in range(MEDIATORS)
         ]
+        self.outsiders = [office.app.as_(f"outsider {number}") for number in range(OUTSIDERS)]
+        self.named: dict[int, str] = {}
         self.authority = office.app.as_("authority", Role.AUTHORITY)
 
     @property
@@ -100,6 +104,15 @@ class Walk:
         assert answer.status_code in expected, answer.text
         if answer.status_code == 201:
             self.matters.append(answer.json())
+            if kind == "violation-cases":
+                await self._name_outsider(answer.json()["id"])
+
+    async def _name_outsider(self, case_id: str) -> None:
+        """The people from outside take turns, and each loses the case that it had before."""
+        number = self.done["naming"] % OUTSIDERS
+        self.done["naming"] += 1
+        self.named[number] = case_id
+        await enter_officer(self.office, f"outsider {number}", case=case_id)
 
     async def _act(self, matter: dict[str, Any]) -> None:
         """Try an action. In most cases the status requires it and the caller has the right capacity."""
@@ -119,7 +132,9 @@ class Walk:
         rule = procedure.rules.get(Action(action))
         able = [c for name in (rule.by if rule else ()) for c in self._holders(name, people)]
         if not able or self.random.random() < 0.1:
-            able = [*self.units, *self.officers, *self.mediators, self.authority]
+            able = [*self.units, *self.officers, *self.mediators, *self.outsiders, self.authority]
+        elif action == "assignment":
+            able += [self.outsiders[n] for n, id in self.named.items() if id == matter["id"]] * 5
         await self._try(matter, action, self.random.choice(able), status)
 
     async def _state_of(self, matter_id: str) -> tuple[str, dict[str, str], list[str]]:
@@ -143,6 +158,8 @@ class Walk:
         role, _, number = holder.rpartition(" ")
         if role.endswith("officer"):
             return [self.officers[int(number)]]
+        if role.endswith("outsider"):
+            return [self.outsiders[int(number)]]
         return [self.mediators[int(number)]] if role.endswith("mediator") else []
 
     async def _try(self, matter: dict[str, Any], action: str, caller: Caller, status: str) -> None:

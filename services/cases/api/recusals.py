@@ -6,7 +6,7 @@ from fastapi import APIRouter, Depends
 
 from services.cases.api.desk import CurrentDesk
 from services.cases.api.schemas.bodies import DeclareConflict, TakeConflictBack
-from services.cases.api.schemas.views import RecusalOut
+from services.cases.api.schemas.recusals import RecusalOut
 from services.cases.store.recusals import OWN
 from services.cases.usecases.recusals import declare_conflict, take_conflict_back
 from shared.http.access import role

@@ -10,7 +10,7 @@ from services.cases.api import (
     results,
     violation_cases,
 )
-from services.cases.api.callers import UNITS_ORGAN_AND_MEDIATORS
+from services.cases.api.callers import WITH_AN_AGENDA
 from services.cases.store.agenda import coming
 from services.cases.store.figures import FIGURES
 from shared.http.agenda import agenda_router
@@ -28,7 +28,7 @@ ROUTERS = (
     results.router,
     results.statistics,
     oversight.router,
-    agenda_router("cases", UNITS_ORGAN_AND_MEDIATORS, coming),
+    agenda_router("cases", WITH_AN_AGENDA, coming),
     figures_router("cases", FIGURES),
 )
 UNRECORDED = frozenset(r.name for r in oversight.router.routes if isinstance(r, WorkRoute))

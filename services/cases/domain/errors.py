@@ -35,6 +35,13 @@ class TookPart(Forbidden):
     )
 
 
+class OutsidersOnlyJudge(Forbidden):
+    """A person from outside decides or reviews a case. Only case officers investigate."""
+
+    zh = "外部人员只能决定或复议案件，调查须由案件官员进行。"
+    title = Text("外部人员不能调查", "People from outside do not investigate")
+
+
 class CrossReport(Forbidden):
     """You handle an open case between the same two units with the roles reversed. Another officer must take this case."""
 

@@ -36,7 +36,7 @@ def mornings_for(
 ) -> Iterator[tuple[str, date]]:
     """The roles that hear of ``work``, each with a working day. Of what is stuck, these are the days of this week and the next.
 
-    The holders of a role share an inbox. So they hear nothing of a matter that one of them must not know of.
+    The holders of a role get the same notices. So they hear nothing of a matter that one of them must not know of.
     """
     role = "mediator" if work.in_disputes else "case_officer"
     days = {

@@ -57,7 +57,7 @@ Of = TypeVar("Of", bound=OfOfficer)
 
 @dataclass(frozen=True, slots=True)
 class Act(Generic[S_co]):
-    """A requested action."""
+    """A requested action. ``is_from_outside``: by a person who was named for this case alone."""
 
     action: Action
     said: S_co
@@ -65,6 +65,7 @@ class Act(Generic[S_co]):
     today: date
     subject: Subject | None = None
     member_id: str | None = None
+    is_from_outside: bool = False
 
 
 Holds = Callable[[Matter, Act[Any]], None]
@@ -202,6 +203,8 @@ def took_no_part(matter: Matter, act: Act[Said]) -> None:
 def judges_only_others(matter: Matter, act: Act[Assignment]) -> None:
     """The same for the officer who wants to decide or review the case, and has no other capacity in it."""
     if act.said.capacity is Capacity.INVESTIGATOR:
+        if act.is_from_outside:
+            raise errors.OutsidersOnlyJudge
         return
     own = {p.capacity for p in matter.participants if p.holder == str(act.subject)}
     if own - {act.said.capacity}:
@@ -337,6 +340,11 @@ RULES: Mapping[tuple[Procedure, Action], tuple[Holds, ...]] = {
 }
 
 
+def lent_to(is_from_outside: bool, action: Action) -> frozenset[Capacity]:
+    """A person from outside counts as the organ to take on the case, and for nothing else."""
+    return frozenset({Capacity.ORGAN} if is_from_outside and action is Action.ASSIGNMENT else ())
+
+
 def check(matter: Matter, act: Act[Said], own: frozenset[Capacity]) -> StrEnum:
     """The status of the matter after ``act``, for a caller with the capacities ``own``.
 
@@ -344,7 +352,7 @@ def check(matter: Matter, act: Act[Said], own: frozenset[Capacity]) -> StrEnum:
     status is checked.
     """
     rule = matter.procedure.rules[act.action]
-    if act.subject is not None and not rule.by & own:
+    if act.subject is not None and not rule.by & (own | lent_to(act.is_from_outside, act.action)):
         raise errors.WrongCapacity
     status: StrEnum = matter.procedure.after(matter.status, act.action)
     if act.subject is not None:

@@ -22,7 +22,15 @@ from services.cases.domain.lifecycle import (
     CaseStatus,
 )
 from services.cases.domain.matter import Matter
-from services.cases.domain.rules import ASSIGNABLE, HEARING, RESPONSE, Act, check, unconfirmed
+from services.cases.domain.rules import (
+    ASSIGNABLE,
+    HEARING,
+    RESPONSE,
+    Act,
+    check,
+    lent_to,
+    unconfirmed,
+)
 from services.cases.domain.settlement import PASSES_TURN, has_consented, result_of
 from shared.kernel.actor import Subject
 from shared.kernel.errors import Refusal
@@ -44,10 +52,12 @@ class Steps:
     subject: Subject
     member_id: str | None = None
     accused_in_file: bool = False
+    is_from_outside: bool = False
 
     def possible(self) -> list[str]:
         """The actions that have an object, and that no rule refuses whatever the caller writes."""
-        actions = self.matter.procedure.open_to(self.own, self.matter.status)
+        own = self.own | lent_to(self.is_from_outside, A.ASSIGNMENT)
+        actions = self.matter.procedure.open_to(own, self.matter.status)
         return [action for action in actions if self._passes(A(action), self._tries(A(action)))]
 
     def next_among(self, possible: Collection[str]) -> str | None:
@@ -55,8 +65,9 @@ class Steps:
         return next((a.value for a, is_due in self._forward() if is_due and a in possible), None)
 
     def _passes(self, action: Action, tries: Iterable[acts.Said]) -> bool:
+        who = self.subject, self.member_id, self.is_from_outside
         for said in tries:
-            act = Act(action, said, self.now, self.now.date(), self.subject, self.member_id)
+            act = Act(action, said, self.now, self.now.date(), *who)
             try:
                 check(self.matter, act, self.own)
             except Refusal:

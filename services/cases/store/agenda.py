@@ -5,8 +5,10 @@ from typing import Any
 
 from sqlalchemy import (
     ColumnElement,
+    Exists,
     Integer,
     Select,
+    all_,
     and_,
     any_,
     bindparam,
@@ -57,7 +59,7 @@ from services.cases.store.tables import (
     participants,
     recusals,
 )
-from services.cases.store.visibility import CallerTraits, caller, visible_to
+from services.cases.store.visibility import IS_ONLY_CASE, CallerTraits, caller, visible_to
 from shared.db.base import Instant
 from shared.db.event_tables import announcement_counts
 from shared.db.work import Reading, Work
@@ -127,9 +129,28 @@ _AGREED = func.array(
 """SQL: the units that have accepted an offer, and still wait for the answers of the others."""
 
 
-def _has(capacity: Capacity) -> ColumnElement[bool]:
+def _has(capacity: Capacity) -> Exists:
     return exists().where(TAKES_PART, participants.c.capacity == capacity)
 
+
+_LOOKS_AFTER = {**NEEDED_IN, CaseStatus.DECIDED: Capacity.INVESTIGATOR}
+"""A decider from outside cannot publish the result. So without an investigator, all officers must think of it."""
+
+_OWN_PART = exists().where(
+    participants.c.matter_id == matters.c.id, participants.c.holder == any_(HOLDERS)
+)
+_JUDGES_NEXT = or_(
+    *(
+        and_(
+            matters.c.status == status,
+            ~_OWN_PART.where(participants.c.capacity != who),
+            ~_has(who).where(participants.c.holder != all_(HOLDERS)),
+        )
+        for status, who in NEEDED_IN.items()
+        if who is not Capacity.INVESTIGATOR
+    )
+)
+"""SQL: the case needs a decider or a reviewer, and the caller is that person or can fill the vacancy."""
 
 _TURNS = (
     case((matters.c.id.startswith(DISPUTE.prefix), _LAST_UNIT)).label("acted_last"),
@@ -226,7 +247,7 @@ def _is_owed(sight: CallerTraits) -> ColumnElement[bool]:
     """SQL: a deadline is over, but stays. Officers and the authority see what the organ owes, and a unit what it owes itself."""
     if Capacity.ORGAN in sight.by_role:
         return _IS_STUCK
-    if sight.by_role:
+    if sight.by_role or CallerTraits.OUTSIDE in sight:
         return and_(_OF_ORGAN, IS_OVERDUE)
     return and_(~_OF_ORGAN, IS_OVERDUE, _is_mine(sight), ~_ANSWERED_LATE)
 
@@ -243,9 +264,11 @@ def _is_mine(sight: CallerTraits) -> ColumnElement[bool]:
         tuple_(deadlines.c.rule, participants.c.capacity).in_(_BOUND),
     )
     mine = or_(by_name, and_(deadlines.c.matter_id.startswith(INSPECTION.prefix), MUST_ANSWER))
+    if CallerTraits.OUTSIDE in sight:
+        return case((IS_ONLY_CASE, and_(_OF_ORGAN, _JUDGES_NEXT)), else_=mine)
     if Capacity.ORGAN not in sight.by_role:
         return mine
-    vacant = (and_(matters.c.status == status, ~_has(who)) for status, who in NEEDED_IN.items())
+    vacant = (and_(matters.c.status == status, ~_has(who)) for status, who in _LOOKS_AFTER.items())
     is_for_all = or_(~IS_RUNNING, ~IS_TAKEN, matters.c.id.startswith(REPORT.prefix), *vacant)
     return or_(mine, and_(_OF_ORGAN, is_for_all))
 
@@ -253,18 +276,18 @@ def _is_mine(sight: CallerTraits) -> ColumnElement[bool]:
 async def coming(reading: Reading, actor: Actor, span: Span) -> list[Due]:
     """The deadlines in ``span``.
 
-    The calendar of an officer or a mediator has no roles. It shows what its owner has taken on and may still see.
+    With the association's own provider, a calendar has no roles. It shows what its owner has taken on and may still see.
     """
     asked = {"after": span.after, "until": span.until, "limit": span.limit + 1, **caller(actor)}
     sight = CallerTraits.of(actor)
-    if actor.member_id is not None or actor.roles:
+    if actor.member_id is not None or actor.roles or actor.only_case:
         asked |= {"about": span.about.rpartition("/")[2]} if span.about else {}
         rows = await reading.rows(
             _running(sight, mine=span.mine, overdue=span.overdue, of_one=bool(span.about)), **asked
         )
         return [_due(row, actor, reading) for row in rows]
     found = list[Due]()
-    for side in (CallerTraits(0), CallerTraits.ORGAN):
+    for side in (CallerTraits.IN_DISPUTES, CallerTraits.ORGAN):
         sight = CallerTraits.CAN_BE_RECUSED | side
         rows = await reading.rows(
             _running(sight, mine=span.mine, overdue=span.overdue, is_taken=True), **asked

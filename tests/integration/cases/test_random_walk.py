@@ -29,6 +29,7 @@ async def walked(office: CaseOffice, steps: int, seed: int = 1) -> Walk:
 async def test_short_random_walk_breaks_no_rule(office: CaseOffice) -> None:
     walk = await walked(office, 250)
     assert walk.measures >= 1
+    assert walk.named
     assert await violations(walk, ISSUER) == {}
 
 
