@@ -27,9 +27,16 @@ _MEMBERS = (
         roster_periods.c.left_version.is_(None),
     )
 )
+_later = roster_periods.alias("later")
 _MEMBERSHIPS = (
     select(roster_periods.c.opened_on, roster_periods.c.left_at)
-    .where(roster_periods.c.member_id == bindparam("unit"))
+    .where(
+        roster_periods.c.member_id == bindparam("unit"),
+        ~exists().where(  # a period whose ending was reversed has a further row
+            _later.c.period_id == roster_periods.c.period_id,
+            _later.c.entered_version > roster_periods.c.entered_version,
+        ),
+    )
     .order_by(roster_periods.c.entered_version)
 )
 _NAMES = select(*roster_particulars.c["member_id", "legal_name_zh", "legal_name_en"]).where(

@@ -2,6 +2,7 @@
 
 from deploy.embedded.association import CONDUCT, TEXT
 from services.cases.reactions import when_register_changed
+from services.cases.store.members import memberships_of
 from services.cases.usecases.register import replace_by_successor
 from shared.contracts.membership import Ending
 from shared.db.roster_changes import start_over
@@ -27,6 +28,15 @@ async def test_successor_replaces_the_unit_as_respondent_and_party(office: CaseO
     assert present == [office.units[D]]
     assert (await office.unit(D).get(f"/v1/disputes/{dispute['id']}"))["allowed_actions"]
     assert (await office.unit(D).get(f"/v1/disputes/{ended['id']}"))["status"] == "ended"
+
+
+async def test_a_membership_whose_ending_was_reversed_counts_once(office: CaseOffice) -> None:
+    """Otherwise one act would be two allegations."""
+    office.register.end(office.units[A])
+    office.register.reinstate(office.units[A])
+    async with office.database.begin() as work:
+        await when_register_changed(work, office.register.changes[-2:])
+        assert [one.left_on for one in await memberships_of(work, office.units[A])] == [None]
 
 
 async def test_a_rebuilt_roster_does_not_repeat_old_mergers(office: CaseOffice) -> None:
