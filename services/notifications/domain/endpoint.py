@@ -236,10 +236,15 @@ class Endpoint:
         return True
 
     def retire(self, now: datetime) -> None:
-        """Retire it, because its unit is no longer a member. It gets no new events and cannot be enabled again."""
+        """Retire it, because its unit is no longer a member. It gets no new events and its owner cannot enable it again."""
         if self.status is not EndpointStatus.RETIRED:
             self._apply(EndpointAction.RETIREMENT, now)
             self.challenge = self.ownership_check = self.disabled_reason = None
+
+    def revive(self, now: datetime) -> None:
+        """Let it go on after the ending of its unit was reversed. One that did not work when it was retired stays so."""
+        if self.status is EndpointStatus.RETIRED and self.verified_at is not None:
+            self._apply(EndpointAction.REVIVAL, now)
 
     def _activate(self, action: EndpointAction, now: datetime) -> None:
         self._apply(action, now)
@@ -261,6 +266,13 @@ class Endpoint:
     def _changed(self, now: datetime) -> None:
         self.version += 1
         self.updated_at = now
+
+
+def retired_last(endpoints: Sequence[Endpoint], since: datetime) -> list[Endpoint]:
+    """Those of a unit's endpoints that ended with its membership that began at ``since``, and not with an earlier one."""
+    retired = [one for one in endpoints if one.status is EndpointStatus.RETIRED]
+    last = max((one.updated_at for one in retired), default=None)
+    return [e for e in retired if e.updated_at == last and (e.is_mail or e.created_at >= since)]
 
 
 def refuse_one_more(count: int) -> None:

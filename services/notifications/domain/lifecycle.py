@@ -67,6 +67,7 @@ class EndpointAction(StrEnum):
     MOVE = "move"
     DISABLING = "disabling"
     RETIREMENT = "retirement"
+    REVIVAL = "revival"
 
 
 class DeliveryStatus(StrEnum):
@@ -135,6 +136,7 @@ ENDPOINT = Lifecycle("endpoint", EndpointStatus.UNVERIFIED,
     (_E.MOVE,            "unverified active disabled", "unverified", ""),
     (_E.DISABLING,       "unverified active",          "disabled",   ""),
     (_E.RETIREMENT,      "unverified active disabled", "retired",    ""),
+    (_E.REVIVAL,         "retired",                    "active",     ""),
 )
 
 ROBOT = Lifecycle("group robot", EndpointStatus.UNVERIFIED,
@@ -146,6 +148,7 @@ ROBOT = Lifecycle("group robot", EndpointStatus.UNVERIFIED,
     (_E.ENABLING,     "unverified disabled",        "unverified", "owner"),
     (_E.DISABLING,    "unverified active",          "disabled",   ""),
     (_E.RETIREMENT,   "unverified active disabled", "retired",    ""),
+    (_E.REVIVAL,      "retired",                    "active",     ""),
 )
 
 ADDRESS = Lifecycle("contact address", EndpointStatus.UNVERIFIED,
@@ -154,6 +157,7 @@ ADDRESS = Lifecycle("contact address", EndpointStatus.UNVERIFIED,
     (_E.VERIFICATION, "unverified",                 "active",     ""),
     (_E.DISABLING,    "unverified active",          "disabled",   ""),
     (_E.RETIREMENT,   "unverified active disabled", "retired",    ""),
+    (_E.REVIVAL,      "retired",                    "active",     ""),
 )
 
 PETITION = Lifecycle("petition", PetitionStatus.SUBMITTED,

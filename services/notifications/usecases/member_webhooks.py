@@ -3,20 +3,29 @@
 from collections.abc import Sequence
 from typing import Any
 
+from services.notifications.domain.endpoint import retired_last
 from services.notifications.domain.message import Message, message_of_member_change
 from services.notifications.store import endpoints, messages
 from services.notifications.wording.templates import EVENT_TYPES
-from shared.contracts.membership import MemberEnded
+from shared.contracts.membership import AccessionBasis, MemberAcceded, MemberEnded
 from shared.db.work import Work
 from shared.kernel.ids import new_id
+from shared.kernel.terms import start_of
 
 
 async def create_member_webhooks(work: Work, events: Sequence[Any]) -> None:
-    """Create the webhooks about ``events`` for the members concerned, and retire the endpoints of members that left."""
+    """Create the webhooks about ``events`` for the members concerned, and retire the endpoints of members that left.
+
+    They go on if that was a mistake.
+    """
     known = await endpoints.endpoints_of(work, list({event.member_id for event in events}))
     created: list[Message] = []
     for event in events:
         of_member = [endpoint for endpoint in known if endpoint.member_id == event.member_id]
+        if isinstance(event, MemberAcceded) and event.basis is AccessionBasis.REINSTATED:
+            for endpoint in retired_last(of_member, start_of(event.effective_on, work.zone)):
+                endpoint.revive(work.now)
+                await endpoints.save_endpoint(work, endpoint)
         if any(e.is_entitled and not e.is_mail for e in of_member):
             data = event.model_dump(mode="json", include=set(EVENT_TYPES[event.type].example))
             about = "representatives" if "representative_id" in data else "history"

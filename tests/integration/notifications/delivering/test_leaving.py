@@ -59,6 +59,25 @@ async def test_endpoints_stay_retired_if_exit_and_readmission_arrive_in_one_batc
         assert owners.told() == ["membership.member.particulars_changed.v1", ENDED]
 
 
+async def test_endpoints_go_on_if_the_exit_was_a_mistake_but_not_those_of_an_earlier_membership(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        await owners.endpoint(unit, "earlier")
+        office.register.end(unit)
+        await owners.register_says()
+        await office.member(former=unit)
+        await owners.endpoint(unit, "present")
+        office.register.end(unit)
+        office.register.reinstate(unit)
+        await owners.register_says()
+        await office.issue()
+        await owners.idle()
+        assert owners.told("present") == [ENDED, "membership.member.acceded.v1", CIRCULAR]
+        assert owners.told("earlier") == [ENDED]
+
+
 async def test_deliveries_pending_at_the_exit_are_still_made(office: Office) -> None:
     unit = await office.member()
     async with owners_of(office) as owners:
