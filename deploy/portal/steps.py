@@ -33,7 +33,7 @@ RARE = {
 }
 """The acts that are folded away, unless they are the next step."""
 
-ASKED = ("ground", "reasons", "words_wait", "must_answer", "waiting_for", "text")
+ASKED = ("ground", "reasons", "words_wait", "must_answer", "waiting_for", "formerly_used_by", "text")
 IN_STATUS = {
     "returned": ("missing",),
     "submitted": ("review_due_on", "review_overdue"),

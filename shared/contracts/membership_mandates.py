@@ -44,6 +44,7 @@ class LegalRepresentativeActed(
 ):
     """The legal representative changed the record of a unit that has another representative with the scope ``all``.
 
+    Also if the unit has none, and withdraws at once.
     ``changes``: what was changed. ``effective_on``: from when on, for a withdrawal and for new particulars.
     """
 

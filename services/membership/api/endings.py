@@ -53,7 +53,7 @@ VISIBLE = Access(roles=frozenset({Role.REGISTRAR}), scope=Scope.ALL, former=True
 
 @router.get("", dependencies=[Depends(VISIBLE)], summary="Mergers and dissolutions")
 async def list_endings(desk: CurrentDesk, pager: CurrentPager) -> Page[EndingOut]:
-    """Latest first. Units see those that concern them, as the unit that ceases or as its successor."""
+    """Latest first. What registrars entered or want to reverse. Units see what concerns them, also as a successor."""
     await desk.read_rules()
     return await pager.page(
         desk.reading,
@@ -63,9 +63,9 @@ async def list_endings(desk: CurrentDesk, pager: CurrentPager) -> Page[EndingOut
     )
 
 
-@router.get("/{ending_id}", dependencies=[Depends(VISIBLE)], summary="A merger or dissolution")
+@router.get("/{ending_id}", dependencies=[Depends(VISIBLE)], summary="An ending")
 async def read_ending(ending_id: EndingId, desk: CurrentDesk) -> EndingOut:
-    """The evidence, the objections, and what it waits for."""
+    """The evidence, the objections, and what it waits for. Also for the `ending_id` of any period of a unit."""
     row = await store.get_ending(desk.reading, ending_id, desk.actor.member_id)
     await desk.read_rules()
     return _shown(row, desk)
@@ -105,10 +105,13 @@ async def object_to_ending(
 @router.post(
     "/{ending_id}/reversal",
     dependencies=[Depends(REGISTRAR)],
-    summary="Put right a merger or dissolution that took effect by mistake",
+    summary="Put right an ending that took effect by mistake",
 )
 async def reverse_ending(ending_id: EndingId, body: ReverseEnding, desk: CurrentDesk) -> EndingOut:
-    """The unit never ceased, once another registrar has confirmed it. The rolls of earlier ballots stay as they were."""
+    """The unit never ceased, once another registrar has confirmed it. The rolls of earlier ballots stay as they were.
+
+    For a withdrawal, a merger or a dissolution, unless the unit has joined anew or was expelled since.
+    """
     await usecases.reverse_ending(desk.work, ending_id, Reversal(body.evidence, desk.own_subject))
     return await read_ending(ending_id, desk)
 
@@ -139,7 +142,10 @@ async def withdraw(
 async def retract_withdrawal(
     member_id: MemberId, expected: IfMatch, desk: CurrentDesk
 ) -> MemberOut:
-    """Possible until the withdrawal takes effect."""
+    """Possible until the end of the day on which the withdrawal takes effect: the unit has then never left.
+
+    Later, or if another ending was announced, two registrars can put it right (`/v1/endings/{id}/reversal`).
+    """
     await usecases.retract_ending(desk.work, member_id, Ending.WITHDRAWN, desk.actor, expected)
     return await desk.member(member_id)
 
@@ -243,6 +249,8 @@ def _shown(row: Row[Any], desk: MembershipDesk) -> EndingOut:
     allowed, withheld = kept_from_concerned(
         "confirmation", allowed, withheld, is_concerned=is_concerned
     )
+    if row.is_final:
+        allowed, withheld = [], {}
 
     def officer(subject: Subject | None) -> SubjectOut | None:
         return SubjectOut.of(subject) if subject and is_registrar else None

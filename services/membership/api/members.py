@@ -62,7 +62,7 @@ async def list_members(
     q: Annotated[
         Line | None,
         Query(
-            description="Words in present or former names, or the start or four characters of the identifier. For registrars, also words in the"
+            description="Words in present or former names, or the start or four characters of a present or former identifier. For registrars, also words in the"
             " contacts, and in the names and accounts of representatives."
         ),
     ] = None,

@@ -18,6 +18,7 @@ from services.membership.domain.facts import EndingNotified, EndingStage, Fact
 from services.membership.domain.member import NOTHING_TO_TAKE_BACK, Member
 from services.membership.domain.particulars import check_name
 from services.membership.domain.period import AnnouncedEnding, Ending, Moment
+from services.membership.domain.reversing import fresh_withdrawal, undo
 from shared.kernel.actor import Subject
 from shared.kernel.rulebook import Rulebook
 from shared.kernel.terms import Wait
@@ -141,14 +142,16 @@ def has_withdrawn(unit: Member) -> bool:
     return any(not ending.is_by_registrar for ending in unit.waiting(Ending.WITHDRAWN))
 
 
-def retract(unit: Member, kind: Ending, now: datetime, *, by_registrar: bool) -> tuple[Fact, ...]:
-    """Call off a pending ending. A registrar cannot take back what the unit itself has declared.
+def retract(unit: Member, kind: Ending, at: Moment, *, by_registrar: bool) -> tuple[Fact, ...]:
+    """Call off a pending ending, or a withdrawal on its day. A registrar cannot take back what the unit itself has declared.
 
     Raises the refusals of ``Member.retract``.
     """
     if by_registrar and not any(ending.is_by_registrar for ending in unit.waiting(kind)):
         raise NOTHING_TO_TAKE_BACK[kind]
-    return unit.retract(kind, now)
+    if kind is Ending.WITHDRAWN and (ended := fresh_withdrawal(unit, at.today)):
+        return undo(unit, ended, at)
+    return unit.retract(kind, at.now)
 
 
 def _enter(unit: Member, ending: AnnouncedEnding, at: Moment) -> tuple[Fact, ...]:

@@ -5,7 +5,6 @@ from enum import StrEnum
 
 from services.membership.domain.errors import (
     AlreadyObjected,
-    EndingNotInEffect,
     EndingNotPending,
     NothingToConfirm,
     ReasonsMissing,
@@ -25,6 +24,7 @@ from services.membership.domain.period import (
     Objection,
     Reversal,
 )
+from services.membership.domain.reversing import check_not_decided_in_case, reversible, undo
 from shared.kernel.actor import Subject
 from shared.kernel.lifecycle import Withheld, withheld_by
 from shared.kernel.terms import Wait, start_of
@@ -90,13 +90,13 @@ def confirm(
     The units concerned get the days to object anew if the announced day has come, and after an objection, so that they hear
     of the decision before it takes effect. An objection to an earlier entry counts.
 
-    Raises NothingToConfirm, SecondRegistrarNeeded, or ReasonsMissing after an objection.
+    Raises NothingToConfirm, SecondRegistrarNeeded, ExpelledMeanwhile, or ReasonsMissing after an objection.
     """
     by, four_eyes = confirmation.by, confirmation.has_four_eyes
-    ended = _in_effect(unit, ending_id)
-    if ended is not None and ended.reversal is not None:
+    ended = unit.periods[-1].ended
+    if ended is not None and ended.id == ending_id and ended.reversal is not None:
         check_other_registrar(ended.reversal.entered_by, by, has_four_eyes=four_eyes)
-        return (*unit.reinstate(at), EndingNotified(ended, EndingStage.REVERSED))
+        return undo(unit, reversible(unit, ending_id), at)
     ending = next((e for e in unit.pending if e.id == ending_id and e.is_unconfirmed), None)
     if ending is None:
         raise NothingToConfirm
@@ -132,25 +132,14 @@ def object_to(unit: Member, ending_id: str, objection: Objection, at: Moment) ->
 def reverse(
     unit: Member, ending_id: str, reversal: Reversal, at: Moment, *, has_four_eyes: bool
 ) -> tuple[Fact, ...]:
-    """Put right a merger or dissolution that took effect by mistake: the unit never ceased.
+    """Put right an ending that took effect by mistake: the unit never ceased.
 
-    With ``has_four_eyes``, this waits for ``confirm``. Raises EndingNotInEffect.
+    With ``has_four_eyes``, this waits for ``confirm``. Raises the refusals of ``reversible``.
     """
-    ended = _in_effect(unit, ending_id)
-    if ended is None:
-        raise EndingNotInEffect
-    ended = replace(ended, reversal=reversal)
+    ended = replace(reversible(unit, ending_id), reversal=reversal)
     unit.periods[-1].ended = ended
     unit.version += 1
-    if has_four_eyes:
-        return ()
-    return (*unit.reinstate(at), EndingNotified(ended, EndingStage.REVERSED))
-
-
-def _in_effect(unit: Member, ending_id: str) -> AnnouncedEnding | None:
-    """The ending with this id, if the unit has not been a member since."""
-    ended = unit.periods[-1].ended
-    return ended if ended and ended.id == ending_id and ended.is_by_registrar else None
+    return () if has_four_eyes else undo(unit, ended, at)
 
 
 def actions_on(
@@ -168,7 +157,8 @@ def actions_on(
         return ["objection"] if is_pending and not has_objected else [], {}
     if status is EndingStatus.IN_EFFECT:
         if ending.reversal is None:
-            return ["reversal"], {}
+            refused = withheld_by(lambda _: check_not_decided_in_case(ending), ["reversal"])
+            return [] if refused else ["reversal"], refused
         entered_by: Subject | None = ending.reversal.entered_by
     elif status is EndingStatus.AWAITS_CONFIRMATION:
         entered_by = ending.entered_by

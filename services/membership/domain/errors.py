@@ -208,9 +208,9 @@ class AlreadyMember(Conflict):
 
 
 class IdentifierTaken(Conflict):
-    """Another unit is or was a member under this identifier: ``member_id``."""
+    """Another unit is or was a member under this identifier: ``member_id``. If two members have each other's, say so."""
 
-    zh = "另一单位 ``member_id`` 现在或曾经以此统一社会信用代码登记为成员。"
+    zh = "另一单位 ``member_id`` 现在或曾经以此统一社会信用代码登记为成员。如两家成员的代码互相填反，请予注明。"
     title = Text("该代码属于另一单位", "Another unit has this identifier")
 
 

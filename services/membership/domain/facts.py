@@ -62,7 +62,7 @@ class EndingStage(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class EndingNotified:
-    """Something happened with an ending that a registrar entered, of which the units concerned must hear."""
+    """Something happened with an ending that a registrar entered, or an ending was reversed. The units concerned must hear."""
 
     ending: AnnouncedEnding
     stage: EndingStage

@@ -100,6 +100,11 @@ REASONS = {
     "this unit is twice in the file": Text(
         "该单位在名单中重复。", "The unit is twice in the list."
     ),
+    "a unit on the register had this identifier before": Text(
+        "名册中的这家单位曾使用此代码，后已更正。如是同一单位，请改用现在的代码或删除这一行；如是另一单位，请在“确认代码”列中再写一遍代码。",
+        "This unit on the register had the identifier before a correction. If it is the same unit, use its present identifier or"
+        " remove the row. If not, repeat the identifier in a column “Confirmed identifier”.",
+    ),
     "another unit has this name": Text(
         "另一成员或已获批准的申请单位已使用此名称。请核对统一社会信用代码。如确为两家不同的单位，请在“确认名称”列中再写一遍名称。",
         "Another member, or an approved applicant, has this name. Check the identifier. If these are two units, repeat the name in a"

@@ -38,6 +38,7 @@ NAMES_NOBODY = Problem(
 )
 REPRESENTED = Problem(REPRESENTATIVE_EMAIL, "somebody else represents this member")
 HAS_LEFT = Problem("ceased_on", "this unit has left: remove the row")
+FORMERLY_USED = Problem("identifier", "a unit on the register had this identifier before")
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,6 +62,7 @@ class CheckedRow:
     entry: ListEntry | None
     problems: tuple[Problem, ...] = ()
     name_confirmed: str = ""
+    is_identifier_confirmed: bool = False
 
     @property
     def unit(self) -> str:
@@ -138,7 +140,8 @@ def _checked_row(
     if problems or not (particulars and identifier and acceded_on):
         return CheckedRow(line, None, tuple(problems))
     entry = ListEntry(identifier, particulars, acceded_on, address)
-    return CheckedRow(line, entry, name_confirmed=cell.get(NAME_CONFIRMED, ""))
+    is_repeated = normalised(cell.get(IDENTIFIER_CONFIRMED, "")) == identifier
+    return CheckedRow(line, entry, (), cell.get(NAME_CONFIRMED, ""), is_repeated)
 
 
 def _particulars(

@@ -5,7 +5,7 @@ from typing import Any
 
 from sqlalchemy import Integer, Row, bindparam, cast, func, select, text, update
 
-from services.membership.domain.bulletin import Edition
+from services.membership.domain.bulletin import Edition, MovementKind
 from services.membership.domain.errors import EditionUnknown
 from services.membership.store.register import FIRST_CHANGE_ON
 from services.membership.store.tables import bulletins, register_head
@@ -13,10 +13,10 @@ from shared.db.rows import to_row
 from shared.db.work import Reading, Work
 from shared.kernel.ids import new_id
 
-_WITH_JOINED = text(
+_WITH_MOVEMENT = text(
     """
     SELECT number FROM bulletins, json_array_elements(content -> 'movements') AS m
-    WHERE erratum_of IS NULL AND m ->> 'kind' = 'joined'
+    WHERE erratum_of IS NULL AND m ->> 'kind' = :kind
       AND m ->> 'member_id' = :member_id AND m ->> 'on' = :day
     ORDER BY number
     """
@@ -63,9 +63,11 @@ async def days_covered(work: Reading) -> Row[Any]:
     return row
 
 
-async def numbers_with(work: Work, member_id: str, day: date) -> list[int]:
-    """The editions that say that a unit joined on ``day``."""
-    rows = await work.rows(_WITH_JOINED, member_id=member_id, day=day.isoformat())
+async def numbers_with(work: Work, member_id: str, kind: MovementKind, day: date) -> list[int]:
+    """The editions that say that a unit joined or ceased on ``day``."""
+    rows = await work.rows(
+        _WITH_MOVEMENT, member_id=member_id, kind=kind.value, day=day.isoformat()
+    )
     return [row.number for row in rows]
 
 

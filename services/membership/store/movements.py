@@ -156,7 +156,10 @@ def public_movements(*, latest_first: bool, by_day: bool) -> Select[Any]:
     """
     found, order = PUBLIC_MOVEMENTS.order_by(None), [_change.version]
     if by_day:
-        found = found.where(_change.type != MemberParticularsChanged.type)
+        stands = exists().where(  # not an ending that was reversed
+            periods.c.member_id == _change.aggregate_id, periods.c.ended_version == _change.version
+        )
+        found = found.where(or_(_change.type == MemberAcceded.type, stands))
         order.insert(0, _change.effective_on)
     return found.order_by(*(column.desc() if latest_first else column for column in order))
 

@@ -49,7 +49,7 @@ async def waiting_entries(reading: Reading) -> Sequence[Row[Any]]:
     return await reading.rows(
         """
         WITH entries AS (
-            SELECT 'members/' || id AS path, updated_at AS since, ARRAY[id::text] AS units, id AS named,
+            SELECT 'members/' || id AS path, updated_at AS since, ARRAY[id, correction ->> 'exchanged_with']::text[] AS units, id AS named,
                    concat(correction #>> '{entered_by,issuer}', ' ', correction #>> '{entered_by,sub}') AS entered_by
             FROM members WHERE correction IS NOT NULL
           UNION ALL
@@ -67,6 +67,8 @@ async def waiting_entries(reading: Reading) -> Sequence[Row[Any]]:
                 WHEN p.id IS NULL THEN e.confirmed_by IS NULL AND (e.entered_by IS NOT NULL OR json_array_length(e.objections) > 0)
                 ELSE e.reversal IS NOT NULL
                      AND NOT EXISTS (SELECT FROM periods later WHERE later.member_id = p.member_id AND later.opened_version > p.opened_version)
+                     AND NOT EXISTS (SELECT FROM endings moot WHERE moot.member_id = e.member_id AND moot.kind = 'cancelled'
+                                     AND moot.outcome = 'moot' AND moot.settled_at >= p.ended_at)
             END
           UNION ALL
             SELECT 'claim-codes/' || batch_id, min(issued_at), array_agg(member_id::text),

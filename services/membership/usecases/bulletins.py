@@ -1,15 +1,20 @@
 """Publish a bulletin when its period has ended, and errata to published editions."""
 
+from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date, datetime
 
 from services.membership.domain.bulletin import (
     ONE_DAY,
     Edition,
+    MovementKind,
     compose,
     due_editions,
     edition_corrected_by,
 )
+from services.membership.domain.facts import EndingNotified, EndingStage, Fact
+from services.membership.domain.member import Member
+from services.membership.domain.particulars import row_of
 from services.membership.store import bulletins, movements, register
 from services.membership.usecases.register import lock_register
 from shared.contracts import membership as events
@@ -62,6 +67,18 @@ async def publish_erratum(work: Work, number: int, correction_zh: str, correctio
     )
     await _publish(work, erratum)
     return erratum.number
+
+
+async def correct_reversed_ending(work: Work, member: Member, happened: Sequence[Fact]) -> None:
+    """If an ending was reversed, publish an erratum to the edition that said that the unit ceased."""
+    for fact in happened:
+        if isinstance(fact, EndingNotified) and fact.stage is EndingStage.REVERSED:
+            on = fact.ending.effective_on
+            names = row_of(on, member.particulars).particulars
+            zh = f"{names.legal_name_zh}的成员资格从未终止，原载于{on}终止。"
+            en = f"{names.legal_name_en} did not leave on {on}. It has been a member all along."
+            for number in await bulletins.numbers_with(work, member.id, MovementKind.CEASED, on):
+                await publish_erratum(work, number, zh, en)
 
 
 async def next_bulletin_at(work: Work) -> datetime | None:

@@ -12,7 +12,13 @@ from services.membership.domain.claim_code import has_real_representative, inven
 from services.membership.domain.facts import Fact
 from services.membership.domain.mandate import Appointment, MandateKind
 from services.membership.domain.member import Member
-from services.membership.domain.member_list import REPRESENTED, CheckedRow, ListEntry, differences
+from services.membership.domain.member_list import (
+    FORMERLY_USED,
+    REPRESENTED,
+    CheckedRow,
+    ListEntry,
+    differences,
+)
 from services.membership.domain.particulars import row_of
 from services.membership.domain.period import AccessionBasis, Moment
 from services.membership.store import members
@@ -94,8 +100,7 @@ class NewMembers:
             reports.append(RowReport(row.line, (), member.id))
             at = replace(at, register_version=at.register_version + len(happened))
         if register is None:
-            pairs = zip(reports, rows, strict=True)
-            return [replace(report, member_id=None, entry=row.entry) for report, row in pairs]
+            return await _as_checked(work, reports, rows)
         await work.announce(*news)
         await register.enter(*made)
         if self.addresses and named:
@@ -123,6 +128,20 @@ class NewMembers:
             )
             happened += member.appoint(new_id("rep"), representative, at.now)
         return happened
+
+
+async def _as_checked(
+    work: Work, reports: Sequence[RowReport], rows: Sequence[CheckedRow]
+) -> list[RowReport]:
+    """The results of a check. They name a member only if it once had the identifier: an old list would enter it a second time."""
+    asked = [row.unit for row in rows if not row.is_identifier_confirmed]
+    holders = await members.former_holders(work, asked)
+    return [
+        RowReport(row.line, [str(FORMERLY_USED)], holders[row.unit], entry=row.entry)
+        if row.unit in holders
+        else replace(report, member_id=None, entry=row.entry)
+        for report, row in zip(reports, rows, strict=True)
+    ]
 
 
 def _known(

@@ -46,7 +46,8 @@ def news_for_unit(
     if is_legal_representative(member, subject_of(by), before):
         # Programs rely on it that ``MemberRecordChanged`` is never about the legal representative's own acts.
         own = LegalRepresentativeActed(member_id=member.id, changes=list(changes), effective_on=on)
-        return [own] if has_colleague(member, subject_of(by), before) else []
+        has_left = "withdrawal" in changes and on == work.today  # the notice says how to come back
+        return [own] if has_left or has_colleague(member, subject_of(by), before) else []
     return [
         MemberRecordChanged(
             member_id=member.id,

@@ -31,8 +31,8 @@ OF_A_MEMBER = [
     if row_of(operation)[Who.LEGAL] == 422  # it must name a member
     and row_of(operation)[Who.LEFT] == 403
     and operation[0] != "cases"  # a unit that left can still act in its own matters
+    and operation[1] != "retract_withdrawal"  # and come back on the same day
 ]
-LEAVING = ("withdraw", "retract_withdrawal")  # a unit that left gets 409 here
 
 
 async def differences(world: World, operation: Operation, callers: Iterable[Who]) -> list[str]:
@@ -140,7 +140,7 @@ async def check_left(world: World, operation: Operation, request: Request) -> No
     answer = await world.send(
         Request(request.method, path, Who.LEFT, request.json, headers=request.headers)
     )
-    expected = (409, "not_member") if operation[1] in LEAVING else (403, "no_mandate")
+    expected = (409, "not_member") if operation[1] == "withdraw" else (403, "no_mandate")
     assert (answer.status_code, answer.json()["code"]) == expected
 
 

@@ -82,7 +82,7 @@ async def test_withdrawal_cannot_be_back_dated(office: Office) -> None:
     assert facts(problem, "earliest_on") == ("withdrawal_day_too_early", today.isoformat())
 
 
-async def test_withdrawal_can_be_retracted_until_it_takes_effect(office: Office) -> None:
+async def test_withdrawal_can_be_retracted_until_the_end_of_its_day(office: Office) -> None:
     unit = await office.member()
     chair = office.chair(unit)
     none = await chair.ask("DELETE", f"{unit.path}/withdrawal", expect=409)
@@ -97,6 +97,7 @@ async def test_withdrawal_can_be_retracted_until_it_takes_effect(office: Office)
     await office.advance(5 * DAY)
     assert (await office.public.get(unit.path))["status"] == "member"
     await office.withdraw(unit)
+    await office.advance(DAY)
     too_late = await chair.ask("DELETE", f"{unit.path}/withdrawal", expect=409)
     assert facts(too_late.json(), "ended_by") == ("not_member", "withdrawn")
 

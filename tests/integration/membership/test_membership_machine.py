@@ -24,7 +24,6 @@ from services.membership.domain.particulars import Particulars
 from services.membership.domain.period import (
     Annulment,
     AnnulmentOutcome,
-    Cancellation,
     Ending,
 )
 from services.membership.service import membership
@@ -42,6 +41,7 @@ from shared.kernel.chain import EMPTY_HEAD
 from shared.kernel.errors import Refusal
 from shared.kernel.ids import new_id
 from shared.kernel.versions import ANY_VERSION
+from tests.integration.membership.endings import cancel, day_in, merge, reversed_by_two
 from tests.integration.membership.office import Unit, particulars_of
 from tests.integration.membership.test_reactions import one_is_enough
 from tests.support.postgres import ZONE, TestPostgres
@@ -52,7 +52,6 @@ T = TypeVar("T")
 UNITS = [Unit(number, f"示例{number}号公司") for number in (1, 2, 3)]
 REGISTRAR = Actor(Subject(ISSUER, "registrar"), frozenset({Role.REGISTRAR}))
 AGENT = Actor(Subject(ISSUER, "agent"))
-DECIDERS = frozenset({Subject(ISSUER, "decider")})
 CHANGES = {event.type: event for event in ROSTER_EVENTS}
 
 units = st.sampled_from(UNITS)
@@ -148,16 +147,20 @@ class Membership(RuleBasedStateMachine):
 
     @rule(unit=units, day=days)
     def withdraws(self, unit: Unit, day: int | None) -> None:
-        self.on_member(unit, lambda work, of: endings.withdraw(work, of, _day(work, day), AGENT))
+        self.on_member(unit, lambda work, of: endings.withdraw(work, of, day_in(work, day), AGENT))
 
     @rule(unit=units)
     def takes_its_withdrawal_back(self, unit: Unit) -> None:
         self.retracts(unit, Ending.WITHDRAWN)
 
+    @rule(unit=units)
+    def has_its_ending_reversed(self, unit: Unit) -> None:
+        self.on_member(unit, reversed_by_two)
+
     @rule(unit=units, successor=units, day=days)
     def merges(self, unit: Unit, successor: Unit, day: int | None) -> None:
         if (into := self.member_ids.get(successor.identifier)) is not None:
-            self.on_member(unit, lambda work, of: _merge(work, of, into, day))
+            self.on_member(unit, lambda work, of: merge(work, of, into, day))
 
     @rule(pair=st.permutations(UNITS), day=st.integers(1, 40), leaves=days)
     def merges_while_its_successor_leaves(
@@ -167,8 +170,10 @@ class Membership(RuleBasedStateMachine):
 
         async def both() -> None:
             await asyncio.gather(
-                self.attempt(lambda work: _merge(work, unit, into, day)),
-                self.attempt(lambda work: endings.withdraw(work, into, _day(work, leaves), AGENT)),
+                self.attempt(lambda work: merge(work, unit, into, day)),
+                self.attempt(
+                    lambda work: endings.withdraw(work, into, day_in(work, leaves), AGENT)
+                ),
             )
 
         self.run(both())
@@ -178,7 +183,7 @@ class Membership(RuleBasedStateMachine):
         self.on_member(
             unit,
             lambda work, of: endings.dissolve_member(
-                work, of, RegisteredAct("2026-118", _day(work, day)), None, ANY_VERSION
+                work, of, RegisteredAct("2026-118", day_in(work, day)), None, ANY_VERSION
             ),
         )
 
@@ -193,14 +198,14 @@ class Membership(RuleBasedStateMachine):
     def is_cancelled(self, unit: Unit, day: int | None) -> None:
         case_id = new_id("cas")
         self.cases.append((unit.identifier, case_id))
-        self.on_member(unit, lambda work, of: _cancel(work, of, case_id, day))
+        self.on_member(unit, lambda work, of: cancel(work, of, case_id, day))
 
     @precondition(lambda self: self.cases)
     @rule(data=st.data())
     def has_its_cancellation_repeated(self, data: st.DataObject) -> None:
         identifier, case_id = data.draw(st.sampled_from(self.cases))
         unit = next(unit for unit in UNITS if unit.identifier == identifier)
-        self.on_member(unit, lambda work, of: _cancel(work, of, case_id, None))
+        self.on_member(unit, lambda work, of: cancel(work, of, case_id, None))
 
     @precondition(lambda self: self.cases)
     @rule(data=st.data(), outcome=st.sampled_from(AnnulmentOutcome), back=st.integers(0, 3))
@@ -226,9 +231,9 @@ class Membership(RuleBasedStateMachine):
         async def both() -> None:
             await asyncio.gather(
                 self.attempt(
-                    lambda work: endings.withdraw(work, member_id, _day(work, day), AGENT)
+                    lambda work: endings.withdraw(work, member_id, day_in(work, day), AGENT)
                 ),
-                self.attempt(lambda work: _cancel(work, member_id, case_id, day)),
+                self.attempt(lambda work: cancel(work, member_id, case_id, day)),
             )
 
         self.run(both())
@@ -237,7 +242,7 @@ class Membership(RuleBasedStateMachine):
     def changes_its_name(self, unit: Unit, day: int | None, number: int) -> None:
         name = {"legal_name_zh": f"{unit.name}（{number}）"}
         change = members.change_particulars
-        self.on_member(unit, lambda w, of: change(w, of, _day(w, day), name, AGENT, ANY_VERSION))
+        self.on_member(unit, lambda w, of: change(w, of, day_in(w, day), name, AGENT, ANY_VERSION))
 
     @rule(unit=units, kind=st.sampled_from(MandateKind), person=st.integers(1, 3))
     def appoints(self, unit: Unit, kind: MandateKind, person: int) -> None:
@@ -367,23 +372,6 @@ class Membership(RuleBasedStateMachine):
         async with listener.begin() as work:
             await check_roster(work, digest)
             assert (await watermark(work)).head == self.head
-
-
-def _day(work: Work, day: int | None) -> Any:
-    return None if day is None else work.today + timedelta(days=day)
-
-
-async def _merge(work: Work, member_id: str, into: str, day: int | None) -> None:
-    act = RegisteredAct("2026-118", _day(work, day))
-    await endings.merge_members(work, member_id, into, act, ANY_VERSION)
-
-
-async def _cancel(work: Work, member_id: str, case_id: str, day: int | None) -> None:
-    effective_at = work.now + timedelta(days=day or 0)
-    decision = Cancellation(
-        case_id, "cas_019f7d4067067b92b0c97126850cca89/12", effective_at, DECIDERS
-    )
-    await endings.cancel_membership(work, member_id, decision)
 
 
 def _migrate(url: str) -> None:

@@ -104,7 +104,7 @@ class ReversalOut(View):
 
 
 class EndingOut(View):
-    """A merger or dissolution that a registrar entered. Only the units concerned and the registrars see it.
+    """The ending of a membership. Only the units concerned and the registrars see it.
 
     `outcome` says why an ending was called off. `reasons`: why it was confirmed although a unit objected.
     """

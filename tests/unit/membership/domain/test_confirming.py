@@ -5,14 +5,19 @@ from datetime import date
 
 import pytest
 
-from services.membership.domain.ceasing import RegisteredAct, dissolve
+from services.membership.domain.ceasing import RegisteredAct, dissolve, retract
 from services.membership.domain.confirming import Confirmation, confirm, object_to, reverse
-from services.membership.domain.errors import EndingNotInEffect, EndingNotPending, NothingToConfirm
+from services.membership.domain.errors import (
+    EndingNotInEffect,
+    EndingNotPending,
+    NothingToConfirm,
+    NotMember,
+)
 from services.membership.domain.facts import EndingAnnounced, EndingNotified, EndingStage
 from services.membership.domain.member import Member
 from services.membership.domain.period import Ending, Objection, Reversal
 from shared.kernel.actor import Subject
-from shared.kernel.terms import Term, Wait
+from shared.kernel.terms import Term, Wait, end_of
 from tests.unit.membership.domain.examples import DAY, NOW, TODAY, member, moment
 
 FIRST, SECOND = Subject("issuer", "first"), Subject("issuer", "second")
@@ -60,14 +65,13 @@ def test_an_ending_announced_without_a_registrar_takes_effect_unless_a_unit_obje
     assert announced == EndingAnnounced(Ending.DISSOLVED, TODAY + 12 * DAY)
 
 
-def test_only_a_merger_or_dissolution_in_effect_can_be_put_right() -> None:
+def test_only_an_ending_in_effect_can_be_put_right() -> None:
     unit = dissolving()
     reversal = Reversal("2026-119", FIRST)
     with pytest.raises(EndingNotInEffect):
         reverse(unit, "end_1", reversal, moment(), has_four_eyes=True)
     unit.announce_withdrawal("end_2", None, Wait(), moment(NOW, 2))
-    with pytest.raises(EndingNotInEffect):
-        reverse(unit, "end_2", reversal, moment(), has_four_eyes=True)
+    assert reverse(unit, "end_2", reversal, moment(), has_four_eyes=True) == ()
     with pytest.raises(NothingToConfirm):
         confirm(unit, "end_1", AGREED, moment())
 
@@ -81,6 +85,22 @@ def test_one_registrar_puts_an_ending_right_at_once_if_that_is_enough() -> None:
     assert isinstance(told, EndingNotified)
     assert told.stage is EndingStage.REVERSED
     assert unit.is_member
+
+
+def test_a_unit_takes_back_its_withdrawal_until_midnight_in_the_zone_of_the_association() -> None:
+    unit, midnight = member(), end_of(TODAY, moment().zone)
+    unit.announce_withdrawal("end_1", None, Wait(), moment(NOW, 2))
+    with pytest.raises(NotMember):
+        retract(unit, Ending.WITHDRAWN, moment(midnight, 3), by_registrar=False)
+    retract(unit, Ending.WITHDRAWN, moment(midnight - midnight.resolution, 3), by_registrar=False)
+    assert unit.periods == member().periods
+
+
+def test_a_unit_cannot_shake_off_its_dissolution_by_leaving_for_a_minute() -> None:
+    unit = dissolving()
+    unit.announce_withdrawal("end_2", None, Wait(), moment(NOW, 2))
+    with pytest.raises(NotMember):
+        retract(unit, Ending.WITHDRAWN, moment(NOW, 3), by_registrar=False)
 
 
 def test_a_withdrawal_cannot_be_contested() -> None:

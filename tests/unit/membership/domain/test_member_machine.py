@@ -11,7 +11,8 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, invariant, rule
 
 from services.membership.domain.capacity import may_act
-from services.membership.domain.ceasing import RegisteredAct, dissolve, merge
+from services.membership.domain.ceasing import RegisteredAct, dissolve, merge, retract
+from services.membership.domain.confirming import reverse
 from services.membership.domain.facts import Fact, PeriodEnded, PeriodOpened
 from services.membership.domain.mandate import MandateKind
 from services.membership.domain.member import Member
@@ -20,7 +21,9 @@ from services.membership.domain.period import (
     Annulment,
     AnnulmentOutcome,
     Ending,
+    EndingOutcome,
     Moment,
+    Reversal,
 )
 from shared.kernel.actor import Scope, Subject
 from shared.kernel.errors import Refusal
@@ -123,7 +126,15 @@ class MemberLife(RuleBasedStateMachine):
 
     @rule(kind=st.sampled_from([Ending.WITHDRAWN, Ending.MERGED, Ending.DISSOLVED]))
     def retract_an_ending(self, kind: Ending) -> None:
-        self.attempt(lambda: self.unit.retract(kind, self.now))
+        if self.unit.periods:
+            self.attempt(lambda: retract(self.unit, kind, self.at, by_registrar=False))
+
+    @rule(data=st.data())
+    def reverse_an_ending(self, data: st.DataObject) -> None:
+        known = [period.ended.id for period in self.unit.periods if period.ended]
+        if known:
+            id, why = data.draw(st.sampled_from(known)), Reversal("2026-119", STRANGER)
+            self.attempt(lambda: reverse(self.unit, id, why, self.at, has_four_eyes=False))
 
     @rule(case_id=CASES, hours=st.integers(-12, 72))
     def cancel(self, case_id: str, hours: int) -> None:
@@ -164,6 +175,19 @@ class MemberLife(RuleBasedStateMachine):
         for earlier, later in pairwise(self.unit.periods):
             assert earlier.ended is not None
             assert later.opened_at >= earlier.ended.effective_at >= earlier.opened_at
+
+    @invariant()
+    def no_reversal_saves_a_unit_from_its_expulsion(self) -> None:
+        settled = self.unit.settled
+        moot = (s for s in settled if s.outcome is EndingOutcome.MOOT and s.ending.case_id)
+        spared_at = [s.settled_at for s in moot if s.ended_by is not Ending.CANCELLED]
+        for undone in (s for s in settled if s.outcome is EndingOutcome.ANNULLED):
+            if undone.ending.case_id is None:
+                assert not any(
+                    undone.ending.effective_at <= at < undone.settled_at for at in spared_at
+                )
+            else:
+                assert undone.ending.reversal is None
 
     @invariant()
     def no_period_ends_twice(self) -> None:
