@@ -166,6 +166,18 @@ def restore(
     return not_set(checks, services)
 
 
+async def officers_of(membership: Service) -> list[str]:
+    """A line for each officer in office: name, account and roles."""
+    async with AsyncExitStack() as stack:
+        rows = await (await _connect(membership, stack)).fetch(
+            "SELECT * FROM officers WHERE cardinality(roles) > 0 OR only_case IS NOT NULL ORDER BY id"
+        )
+    return [
+        f"{row['name']} <{row['account']}>: {', '.join(row['roles'] or [row['only_case']])}"
+        for row in rows
+    ]
+
+
 def reason(fault: BaseException) -> str:
     """The first line of a fault's message, or its name."""
     return str(fault).partition("\n")[0] or type(fault).__name__

@@ -94,7 +94,15 @@ def restore(
         unset = archive.restore(
             file, services, None if data else administrator, other_keys=other_keys
         )
+        kept = (service for service in services if service.name == "membership")
+        officers = [line for one in kept for line in asyncio.run(archive.officers_of(one))]
     console.print("[green]✓[/] All databases are restored.")
+    if officers:
+        console.print(
+            "这些人是备份时的官员，此后离任的人也在其中。请在“官员”页面核对。\n"
+            "These are the officers of the backup, also those who have left since. Check them on the page “Officers”."
+        )
+        console.print("\n".join(officers), markup=False, emoji=False)
     if unset:
         console.print(
             f"Set the keys from before the backup when you start the services: {', '.join(unset)}"

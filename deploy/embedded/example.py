@@ -25,6 +25,19 @@ ASSOCIATION = {
 }
 """There is no such city."""
 
+OFFICERS = {
+    "secretary": "林晓",
+    "secretary-2": "赵明远",
+    "registrar": "陈静",
+    "registrar-2": "周海",
+    "ballot_officer": "孙悦",
+    "case_officer": "吴建华",
+    "case_officer-2": "郑岚",
+    "mediator": "何平",
+    "operator": "马骏",
+}
+"""Invented names for the people of the bar."""
+
 NAMED = (
     ("北京成员甲网络科技有限公司", "Member A Network Technology Co., Ltd."),
     ("上海成员乙数据服务有限公司", "Member B Data Services Co., Ltd."),
@@ -66,6 +79,9 @@ class Example(Demo):
         """The past: members, one of them with its own system, an amendment, a settled dispute and a published case."""
         with self._progress:
             await self._secretary.put("/v1/association", ASSOCIATION)
+            for hint, name in OFFICERS.items():
+                officer = {"name": name, "account": f"dev:{hint}"}
+                await self._secretary.post("/v1/officers", officer, expect=201)
             await self.import_members()
             self._units = list(self._representatives)
             self._people = _PeopleOfTheBar(self._http, self._issuer, self._units, self._advance)

@@ -26,6 +26,7 @@ def calls_for(shown: Mapping[str, Any]) -> dict[str, str]:
     if not _is_new(shown):
         return {
             "association": f"{OFFICERS}: association",
+            "officers": f"{OFFICERS}: officers/names",
             "represented": "registrar: members?represented=true&limit=1",
             "versions": f"{OFFICERS}: convention/versions?limit=1",
             "issued": "secretary: circulars?status=issued&limit=1",
@@ -55,6 +56,7 @@ def _of_association(found: Mapping[str, Any]) -> list[Step]:
     name = found["association"] or {}
     return [
         Step("step.name", "association", "secretary", any(map(name.get, ("name_zh", "name_en")))),
+        Step("step.officers", "officers", "secretary", _any(found["officers"])),
         Step("step.members", "imports", "registrar", has_members),
         Step("step.people", "claim-codes", "registrar", has_members and _any(found["represented"])),
         Step("step.text", "convention?do=imports", "secretary", _any(found["versions"])),

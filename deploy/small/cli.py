@@ -11,6 +11,7 @@ from typing import Annotated
 import typer
 
 from deploy.small import backups, checks, mail, questions, releases, restoring, settings
+from deploy.small.officers import known
 from deploy.small.settings import SERVER, SUITE
 from deploy.small.system import RELEASE, Stop, alone, say, show
 
@@ -72,6 +73,7 @@ def start() -> None:
 @app.command()
 def check(tell: Annotated[bool, typer.Option(hidden=True)] = False) -> None:
     """检查有无问题。 Say what is wrong."""
+    known()  # for the day on which PostgreSQL is what fails
     faults = checks.faults()
     if faults and tell:
         _tell("公约系统需要处理 · Gongyue needs your attention", "\n\n".join(map(str, faults)))

@@ -9,6 +9,7 @@ from urllib.parse import urlsplit
 
 from aiosmtplib import SMTPException
 
+from deploy.small.officers import Rows, known, roles_by_address
 from deploy.small.settings import OFFICERS
 from deploy.small.system import Stop
 from shared.kernel.actor import Role
@@ -19,9 +20,12 @@ from shared.settings import mail_server, officers_in
 SECONDS = 30
 
 
-def operators(settings: Mapping[str, str]) -> list[str]:
-    """The addresses of the operators. If there is none, those of all officers, but never that of the authority."""
-    officers = officers_in(settings.get(OFFICERS, ""))
+def operators(settings: Mapping[str, str], rows: Rows = ()) -> list[str]:
+    """The addresses of the operators. If there is none, those of all officers, but never that of the authority.
+
+    ``rows``: what the suite knows of the officers.
+    """
+    officers = roles_by_address(officers_in(settings.get(OFFICERS, "")), rows)
     named = [address for address, roles in officers.items() if Role.OPERATOR in roles]
     return named or [address for address, roles in officers.items() if Role.AUTHORITY not in roles]
 
@@ -29,7 +33,7 @@ def operators(settings: Mapping[str, str]) -> list[str]:
 def tell_operators(settings: Mapping[str, str], subject: str, text: str) -> None:
     """Send an e-mail to each operator. Raises Stop if one of them fails."""
     faults = []
-    for address in operators(settings):
+    for address in operators(settings, known()):
         try:
             send(settings, address, subject, text)
         except Stop as fault:

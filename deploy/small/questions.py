@@ -10,6 +10,7 @@ from urllib.parse import urlsplit
 
 from deploy.small import answers, mail
 from deploy.small.asking import ask, ask_secret
+from deploy.small.officers import known
 from deploy.small.place import Place, key_of
 from deploy.small.settings import OFFICERS
 from deploy.small.system import Stop, run, say, show
@@ -101,7 +102,7 @@ def _tried_mail_account(present: Settings) -> Settings | None:
             raise Stop("数字不对。", "This is another number.")
         return bool(typed)
 
-    to = ", ".join(mail.operators(present))
+    to = ", ".join(mail.operators(present, known()))
     is_right = ask(
         f"已向 {to} 发出邮件，请输入其中的六位数字。垃圾邮件中也没有，请直接按回车。",
         f"An e-mail has left for {to}. Type its number. If it is not even among the spam, press Enter.",
@@ -193,7 +194,7 @@ def upgrades(_: Settings) -> Settings:
 
 
 def officers(present: Settings) -> Settings:
-    """All officers with their roles."""
+    """The officers of the setting, with their roles. Those whom two officers appointed on the page stay."""
 
     def read(typed: str) -> str:
         named = answers.plain(typed).replace("、", ",")
@@ -205,8 +206,9 @@ def officers(present: Settings) -> Settings:
         raise Stop("至少须有一人。", "Name at least one person.")
 
     named = ask(
-        "请列出全部工作人员，以逗号分隔：邮箱，后跟职责。",
-        "Name all officers, separated by commas: the address, and then the roles.",
+        "请列出设置中的全部工作人员，以逗号分隔：邮箱，后跟职责。删去的人即离任；在网页上任命的人不受影响。",
+        "Name all officers of the settings, separated by commas: the address, and then the roles."
+        " Whom you remove is out. Those who were appointed on the page stay.",
         read,
         present.get(OFFICERS, ""),
     )

@@ -71,7 +71,9 @@ def _replace_data(
     urls = {name: f"{url}_new" for name, url in here.items() if name.endswith("_DATABASE_URL")}
     _drop("_new", "_old")  # of a restoration that was killed
     try:
-        as_administrator("restore", data, *options, settings=wanted | urls, release=_reader(data))
+        said = as_administrator(
+            "restore", data, *options, settings=wanted | urls, release=_reader(data)
+        )
         _save_what_is_here()
         run("systemctl", "stop", "gongyue")
         try:
@@ -87,6 +89,7 @@ def _replace_data(
             raise
     finally:
         _drop("_new", "_old")
+    show(said)  # who is an officer again
 
 
 def _reader(data: Path) -> Path:

@@ -93,6 +93,9 @@ MANDATE_EMAIL = read_template(FOLDER / "mandate_email.md")
 OFFICER_EMAIL = read_template(FOLDER / "officer_email.md")
 """The e-mail that tells an officer in the morning that something waits. It names nothing, because roles at the association's own provider end without notice."""
 
+OFFICER_CHANGED = read_template(FOLDER / "officer_changed.md")
+"""The e-mail to all officers when one comes, goes or is changed."""
+
 CONTACT_REPLACED = read_template(FOLDER / "contact_replaced.md")
 """The e-mail to the former contact address of a member."""
 

@@ -87,16 +87,17 @@ async def test_an_association_and_its_members_are_led_through_their_first_steps(
             assert "<form" in await reader.html(unescape(link)) or "?" not in link
 
     officer = Reader(suite, "founder", Role.SECRETARY, Role.REGISTRAR)
-    assert await done(officer) == [False] * 5
+    assert await done(officer) == [False] * 6
     assert "Nothing waits" not in await officer.text("/")
     await follow_links(officer)
     await check_a_text(officer)
     await with_convention(suite)
     async with association(suite, 1) as story:
-        assert await done(officer) == [False, True, True, True, False]
+        assert await done(officer) == [False, False, True, True, True, False]
         steps = await lines(Reader(suite, "secretary", Role.SECRETARY), "First steps")
-        assert ["seen only by" in step for step in steps] == [False, False, True, False, False]
+        assert ["seen only by" in step for step in steps] == [n == 3 for n in range(6)]
         await officer.api.put("/v1/association", {"name_zh": "示例协会"})
+        await officer.api.post("/v1/officers", {"name": "林晓", "account": "founder"}, 201)
         await issue_circular(story, kind="all")
         assert await done(officer) == []
 

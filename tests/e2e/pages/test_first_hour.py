@@ -47,6 +47,9 @@ async def set_up_the_office(they: Guest) -> None:
     """The secretary names the association, imports its text, and sends the first circular."""
     await take_step(they, "secretary", "Enter the name and the seal")
     await they.do("Save the name", {"name_zh": "示例协会", "name_en": "Example Association"})
+    await take_step(they, "secretary", "Enter the names of the officers")
+    await they.follow("secretary@unit.example")
+    await they.do("Change the entry", {"name": "林晓"})
     await take_step(they, "secretary", "Import the text")
     text = an_import()
     titles = {f"title.{language}": words for language, words in text["title"].items()}

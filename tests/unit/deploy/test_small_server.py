@@ -119,3 +119,17 @@ def test_a_clock_that_jumps_ahead_does_not_delete_the_last_backups():
 def test_warnings_go_to_the_operators_or_else_to_the_office():
     assert operators({"GONGYUE_OFFICERS": "a@a.cn secretary, b@a.cn operator"}) == ["b@a.cn"]
     assert operators({"GONGYUE_OFFICERS": "a@a.cn secretary, c@gov.cn authority"}) == ["a@a.cn"]
+
+
+def test_the_present_operators_are_warned_and_not_those_who_have_left() -> None:
+    rows = [
+        {"id": "1", "subject": "i li@a.cn", "account": "li@a.cn", "roles": []},
+        {"id": "2", "subject": "i he@a.cn", "account": "new@a.cn", "roles": ["operator"]},
+    ]
+    known = [
+        {**row, "name": "", "set_as": entry}
+        for row, entry in zip(rows, ("li@a.cn operator", None), strict=True)
+    ]
+    assert operators({"GONGYUE_OFFICERS": "li@a.cn operator"}, known) == ["new@a.cn"]
+    changed = {"GONGYUE_OFFICERS": "li@a.cn operator mediator, x@a.cn operator"}
+    assert operators(changed, known) == ["li@a.cn", "new@a.cn", "x@a.cn"]

@@ -1,0 +1,35 @@
+"""All officers hear by e-mail when one comes, goes or is changed. The authority and operators have no inbox for a notice."""
+
+from services.notifications.store.officers import read_copies
+from services.notifications.usecases.letters import HOME, write_at_once
+from services.notifications.wording.templates import OFFICER_CHANGED, email_parts
+from shared.contracts.membership_officers import OfficerChanged
+from shared.db.work import Work
+from shared.kernel.mail import is_mail_address
+from shared.kernel.roles import in_words
+
+
+async def write_of_officer(work: Work, event: OfficerChanged) -> None:
+    """Write to the other officers, and to the person at the old and the new address. Call it before the copy is updated."""
+    known = await read_copies(work)
+    before = next((one for one in known if one.id == event.officer_id), None)
+    if event.changed_in is None or (before and before.version >= event.version):
+        return
+    is_new = before is None or (before.roles == [] and not before.only_case)
+    has_left = event.roles == [] and not event.only_case
+    is_new_address = is_new or before is None or before.account != event.account
+    links = {one.account: "/v1/officers" for one in known if one.roles != []}
+    if before and not is_new:
+        links[before.account] = HOME
+    links[event.account] = f"/v1/violation-cases/{event.only_case}" if event.only_case else HOME
+    fields = {
+        **dict(event),
+        "roles": in_words(event.roles),
+        "is_new": is_new,
+        "has_left": has_left,
+    }
+    for number, (address, link) in enumerate(links.items()):
+        must_sign_in = address == event.account and is_new_address and not has_left
+        texts = email_parts(OFFICER_CHANGED, work.zone, {**fields, "must_sign_in": must_sign_in})
+        if is_mail_address(address):
+            await write_at_once(work, f"ofc-{work.event_id}-{number}", address, texts, link)
