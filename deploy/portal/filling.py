@@ -19,6 +19,8 @@ def begun_with(act: Act, found: Mapping[str, Any], asked: Mapping[str, str]) -> 
         return next((fields_of(w["own"] or w["builtin"]) for w in words), dict(asked))
     if act.method in ("PATCH", "PUT") or kind == "resubmission":
         return fields_of(item)
+    if kind == "correction" and item.get("object") in ("application", "petition"):
+        return fields_of(item["steps"][-1] if item.get("steps") else item)
     entries = (found.get("docket") or {}).get("items") or [{}]
     alleged = [e for e in entries if (e.get("details") or {}).get("allegations")]
     if kind == "opening" and alleged:

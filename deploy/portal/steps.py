@@ -23,7 +23,7 @@ FORWARD = {
 
 RARE = {
     "applications": "succession mandate retraction closing",
-    "circulars": "discarding",
+    "circulars": "discarding blocking",
     "disputes": "challenge extension withdrawal ending",
     "endings": "reversal",
     "members": "claim-code merger dissolution written-withdrawal withdrawal representatives correction",
@@ -33,7 +33,15 @@ RARE = {
 }
 """The acts that are folded away, unless they are the next step."""
 
-ASKED = ("ground", "reasons", "words_wait", "must_answer", "waiting_for", "formerly_used_by", "text")
+ASKED = (
+    "ground",
+    "reasons",
+    "words_wait",
+    "must_answer",
+    "waiting_for",
+    "formerly_used_by",
+    "text",
+)
 IN_STATUS = {
     "returned": ("missing",),
     "submitted": ("review_due_on", "review_overdue"),
@@ -92,6 +100,8 @@ def without_object(found: Mapping[str, Any]) -> list[str]:
 def first_facts(item: Mapping[str, Any]) -> dict[str, Any]:
     """The fields that say what is asked and by when. The others stand below the acts."""
     names = (*ASKED, *IN_STATUS.get(item.get("status", ""), ()))
+    if item.get("corrected_by") or any(not b["document_id"] for b in item.get("blocked") or ()):
+        names = ASKED  # nobody owes an acknowledgement
     return {name: item[name] for name in names if item.get(name)}
 
 

@@ -46,11 +46,11 @@ class Unit(Value):
     member_id: MemberId
 
 
-def units_by_event(member_ids: Sequence[str]) -> list[list[Unit]]:
-    """Divide members among events, 4,000 in each, so that every event fits into an envelope."""
+def units_by_event(member_ids: Sequence[str], most: int = UNITS_IN_AN_EVENT) -> list[list[Unit]]:
+    """Divide members among events, ``most`` in each, so that every event fits into an envelope."""
     return [
-        [Unit(member_id=member_id) for member_id in member_ids[start : start + UNITS_IN_AN_EVENT]]
-        for start in range(0, len(member_ids), UNITS_IN_AN_EVENT)
+        [Unit(member_id=member_id) for member_id in member_ids[start : start + most]]
+        for start in range(0, len(member_ids), most)
     ]
 
 

@@ -95,6 +95,16 @@ class PetitionAdvanced(
     department: str | None
 
 
+class PetitionCorrected(
+    Event, type="notifications.petition.corrected.v1", aggregate="petition", about="petition_id"
+):
+    """The organ corrected its answer to a petition."""
+
+    petition_id: str
+    member_id: MemberId
+    title: str
+
+
 class LogSigned(
     Event,
     type="notifications.log.signed.v1",
@@ -126,6 +136,33 @@ class CircularNotSentToAll(
 
     circular_id: str
     units: list[FormerUnit]
+
+
+class CircularCorrected(
+    Event, type="notifications.circular.corrected.v1", aggregate="circular", about="circular_id"
+):
+    """A circular was corrected. ``members``: at most 3,000 units that got it, and have left or do not get the correction."""
+
+    circular_id: str
+    circular_number: str | None
+    title_zh: str
+    title_en: str
+    mistake: str | None
+    members: list[Unit]
+
+
+class CircularBlocked(
+    Event, type="notifications.circular.blocked.v1", aggregate="circular", about="circular_id"
+):
+    """A file of a circular was blocked, or without ``file_name`` its text. ``members``: at most 3,000 units that got it."""
+
+    circular_id: str
+    circular_number: str | None
+    title_zh: str
+    title_en: str
+    file_name: str | None
+    reasons: str
+    members: list[Unit]
 
 
 class AcknowledgementDue(

@@ -60,10 +60,11 @@ class BulletinSummaryOut(View):
 
 
 class BulletinOut(BulletinSummaryOut):
-    """A complete edition. It never changes. Errors are corrected by a numbered erratum."""
+    """A complete edition. Its content never changes. `errata`: the numbers of the editions that correct it."""
 
     movements: list[MovementLineOut]
     correction: dict[str, str] | None
+    errata: list[int]
     checkpoint: Annotated[
         str | None, Field(description="The newest checkpoint of the public log, if there is one.")
     ]
@@ -107,7 +108,7 @@ async def read_bulletin(
             headers={"Vary": "Accept"},
         )
     response.headers["Vary"] = "Accept"
-    return _bulletin(row, desk.url)
+    return _bulletin(row, desk.url, await store.errata_to(desk.reading, row))
 
 
 @router.post(
@@ -117,19 +118,19 @@ async def read_bulletin(
     summary="Publish an erratum to a bulletin",
 )
 async def publish_erratum(number: Number, body: PublishErratum, desk: CurrentDesk) -> BulletinOut:
-    """The erratum is a new numbered edition. The edition that it corrects does not change."""
+    """The erratum is a new numbered edition. The edition that it corrects stays, and names it in `errata`."""
     correction = body.correction_zh, body.correction_en
     erratum = await usecases.publish_erratum(desk.work, number, *correction)
-    return _bulletin(await store.get_edition(desk.work, erratum), desk.url)
+    return _bulletin(await store.get_edition(desk.work, erratum), desk.url, [])
 
 
-def _bulletin(row: Row[Any], url: str) -> BulletinOut:
+def _bulletin(row: Row[Any], url: str, errata: list[int]) -> BulletinOut:
     edition: Edition = row.content
     movements = [
         MovementLineOut.from_row(movement, is_late=movement.on < edition.from_day)
         for movement in edition.movements
     ]
-    return _shown(BulletinOut, row, url, movements=movements)
+    return _shown(BulletinOut, row, url, movements=movements, errata=errata)
 
 
 def _shown(kind: type[T], row: Row[Any], url: str, **more: Any) -> T:

@@ -6,6 +6,7 @@ from datetime import date, datetime
 from enum import StrEnum
 from zoneinfo import ZoneInfo
 
+from services.membership.domain.earlier_refusal import EarlierRefusal
 from services.membership.domain.errors import (
     AlreadyMember,
     GroundNotLawful,
@@ -134,6 +135,7 @@ class Application:
     remark: str | None = None
     reminded_at: datetime | None = None
     handlers: frozenset[Subject] = frozenset()
+    earlier_refusals: tuple[EarlierRefusal, ...] = ()
     version: int = 1
 
     @classmethod

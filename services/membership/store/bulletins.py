@@ -71,6 +71,16 @@ async def numbers_with(work: Work, member_id: str, kind: MovementKind, day: date
     return [row.number for row in rows]
 
 
+async def errata_to(reading: Reading, edition: Row[Any]) -> list[int]:
+    """The numbers of the errata to an edition. For an erratum, these are the later ones to the same edition."""
+    rows = await reading.rows(
+        "SELECT number FROM bulletins WHERE erratum_of = :original AND number > :number ORDER BY number",
+        original=edition.erratum_of or edition.number,
+        number=edition.number,
+    )
+    return [row.number for row in rows]
+
+
 async def add_edition(work: Work, edition: Edition) -> str:
     """Save an edition or an erratum. Returns its id."""
     bulletin_id = new_id("bul")

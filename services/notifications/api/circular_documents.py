@@ -6,6 +6,7 @@ from fastapi import APIRouter, Depends, Query, Request, Response
 
 from services.notifications.api.circulars import READERS, CircularId
 from services.notifications.api.desk import CurrentDesk
+from services.notifications.domain.blocking import check_not_blocked
 from services.notifications.store import circular_documents as store
 from services.notifications.store import queries
 from services.notifications.store.tables import circular_chunks
@@ -98,7 +99,8 @@ async def download_circular_document(
     circular_id: CircularId, id: DocumentId, desk: CurrentDesk, request: Request
 ) -> Response:
     """For everyone who can read the circular."""
-    await queries.get_circular(desk.reading, circular_id, desk.actor)
+    circular = await queries.get_circular(desk.reading, circular_id, desk.actor)
+    check_not_blocked(circular.blocked, id)
     row = await store.get_document(desk.reading, circular_id, id)
     return download(request.app.state.database, circular_chunks, id, row.size, row.title)
 
@@ -112,5 +114,5 @@ async def download_circular_document(
 async def delete_circular_document(
     circular_id: CircularId, id: DocumentId, desk: CurrentDesk
 ) -> None:
-    """The files of an issued circular never change."""
+    """A file of an issued circular can only be blocked."""
     await usecases.delete_document(desk.work, circular_id, id)

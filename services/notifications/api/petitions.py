@@ -8,6 +8,7 @@ from fastapi import APIRouter, Depends, Query
 from services.notifications.api.desk import CurrentDesk, NotificationsDesk
 from services.notifications.api.schemas.petitions import (
     AnswerPetitions,
+    CorrectAnswer,
     ForwardPetitions,
     PetitionOut,
     PetitionsOut,
@@ -23,6 +24,7 @@ from shared.http.access import Access, role
 from shared.http.dependencies import id_path
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import WorkRoute
+from shared.http.second import KEPT
 from shared.http.strict import Line
 from shared.kernel.actor import Role, Scope
 
@@ -92,9 +94,23 @@ async def forward_petitions(body: ForwardPetitions, desk: CurrentDesk) -> Petiti
 
 @router.post("/answer", dependencies=[Depends(SECRETARY)], summary="Answer petitions")
 async def answer_petitions(body: AnswerPetitions, desk: CurrentDesk) -> PetitionsOut:
-    """The answer is final. All named petitions get the same one."""
+    """All named petitions get the same answer. Only two secretaries can correct it."""
     step = Step(kind=StepKind.ANSWER, at=desk.work.now, by=desk.own_subject, text=body.text)
     return await _taken(body.petitions, step, desk)
+
+
+@router.post(
+    "/{petition_id}/correction",
+    dependencies=[Depends(SECRETARY)],
+    summary="Correct the answer to a petition",
+    responses=KEPT,
+)
+async def correct_answer(
+    petition_id: PetitionId, body: CorrectAnswer, desk: CurrentDesk
+) -> PetitionOut:
+    """It needs a second secretary. The new answer is a further step, the former one stays, and the member is told."""
+    step = Step(kind=StepKind.ANSWER, at=desk.work.now, by=desk.own_subject, text=body.text)
+    return desk.petition(await petitions.correct_answer(desk.work, petition_id, step))
 
 
 async def _taken(ids: Sequence[str], step: Step, desk: NotificationsDesk) -> PetitionsOut:

@@ -1,6 +1,6 @@
 """Circulars: drafting, scheduling, issue and correction (Art. 19).
 
-An issued circular cannot be edited or recalled. A new circular corrects it.
+An issued circular cannot be edited or recalled. A new circular corrects it, and what was sent by mistake is blocked.
 """
 
 from collections.abc import Sequence, Set
@@ -9,10 +9,12 @@ from datetime import date, datetime, timedelta
 from enum import StrEnum
 from zoneinfo import ZoneInfo
 
+from services.notifications.domain.blocking import Block, instead_of_text
 from services.notifications.domain.errors import (
     AcknowledgeByTooEarly,
     AlreadyCorrected,
     AudienceKindFixed,
+    ContentBlocked,
     CorrectionOpen,
     IssueTimeNotAhead,
     NamedUnitsNotMembers,
@@ -51,7 +53,10 @@ class CircularCategory(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Content:
-    """The content of a circular and its audience. ``acknowledge_by``: None for the last day that the rulebook gives."""
+    """The content of a circular and its audience. ``acknowledge_by``: None for the last day that the rulebook gives.
+
+    ``mistake``: for a correction, what was wrong.
+    """
 
     category: CircularCategory
     title: Wording
@@ -59,6 +64,7 @@ class Content:
     audience: Audience
     acknowledgement_required: bool
     acknowledge_by: date | None = None
+    mistake: str | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -115,13 +121,16 @@ class Circular:
     correction_id: str | None = None
     corrected_by: str | None = None
     remind_on: date | None = None
+    blocked: tuple[Block, ...] = ()
 
     def open_to(self, capacities: Set[str]) -> list[str]:
         """What a caller with ``capacities`` can do with it now."""
         impossible = {
             CircularAction.CORRECTION: self.correction_id is not None,
             CircularAction.REMINDER: not self.content.acknowledgement_required
-            or self.corrected_by is not None,
+            or self.corrected_by is not None
+            or self.is_text_blocked,
+            CircularAction.BLOCKING: self.is_text_blocked,
         }
         actions = CIRCULAR.open_to(capacities, self.status)
         return [action for action in actions if not impossible.get(CircularAction(action))]
@@ -142,6 +151,20 @@ class Circular:
         return Wording(f"更正{zh}：{title.zh}", title.en and f"Correction{en}: {title.en}")
 
     @property
+    def notice_body(self) -> Wording:
+        """The text of its notice. A correction begins with what was wrong."""
+        body, mistake = self.content.body, self.content.mistake
+        if mistake is None:
+            return body
+        en = body.en and f"What was wrong: {mistake}\n\n{body.en}"
+        return Wording(f"错误之处：{mistake}\n\n{body.zh}", en)
+
+    @property
+    def is_text_blocked(self) -> bool:
+        """True if its text was sent by mistake, and is erased."""
+        return any(block.document_id is None for block in self.blocked)
+
+    @property
     def is_numbered(self) -> bool:
         """True if it goes to all members. A number that only some members get would be a gap for the others."""
         return self.content.audience.kind is AudienceKind.ALL
@@ -157,7 +180,9 @@ class Circular:
         status = CIRCULAR.after(self.status, CircularAction.DRAFT)
         if self.corrects is not None and content.audience.kind != self.content.audience.kind:
             raise AudienceKindFixed
-        self.content = content
+        self.content = replace(
+            content, mistake=self.corrects and (content.mistake or self.content.mistake)
+        )
         self._change(status, now)
 
     def schedule(self, issue_at: datetime, by: Subject, now: datetime) -> None:
@@ -228,7 +253,7 @@ class Circular:
             category=NoticeCategory(self.content.category.value),
             number=self.number,
             title=self.notice_title,
-            body=self.content.body,
+            body=self.notice_body,
             link=f"/v1/circulars/{self.id}",
             audience=self.content.audience,
             register_version=roster.register_version,
@@ -244,7 +269,7 @@ class Circular:
         CIRCULAR.after(self.status, CircularAction.ISSUE)
         return Preview(
             self.notice_title,
-            self.content.body,
+            self.notice_body,
             self.deadline_from(rulebook, today),
             register_version,
             reach,
@@ -256,7 +281,9 @@ class Circular:
         if last_day is not None and last_day <= issued_on:
             raise AcknowledgeByTooEarly(earliest_on=(issued_on + timedelta(days=1)).isoformat())
 
-    def open_correction(self, correction_id: str, now: datetime, zone: ZoneInfo) -> "Circular":
+    def open_correction(
+        self, correction_id: str, now: datetime, zone: ZoneInfo, mistake: str | None = None
+    ) -> "Circular":
         """Create a draft that corrects it. Raises CorrectionOpen or AlreadyCorrected if there is a correction."""
         status = CIRCULAR.after(self.status, CircularAction.CORRECTION)
         if self.corrected_by is not None:
@@ -267,7 +294,7 @@ class Circular:
         self._change(status, now)
         return Circular(
             correction_id,
-            replace(self.content, acknowledge_by=None),
+            replace(self.content, acknowledge_by=None, mistake=mistake),
             created_at=now,
             updated_at=now,
             corrects=self.id,
@@ -291,6 +318,23 @@ class Circular:
         """Record that its correction was discarded. Another correction is then possible."""
         self.correction_id = None
         self._change(self.status, now)
+
+    def begin_blocking(self, now: datetime) -> None:
+        """Record that a part of it is about to be blocked. Raises NotAllowedNow unless it is issued."""
+        self._change(CIRCULAR.after(self.status, CircularAction.BLOCKING), now)
+
+    def block_text(self, reasons: str, now: datetime) -> None:
+        """Erase its text. Nobody is reminded of it, and it is not issued by itself."""
+        if self.status is CircularStatus.SCHEDULED:
+            self.unschedule(now, refused=ContentBlocked.code)
+        self.content, self.remind_on = replace(self.content, body=instead_of_text(reasons)), None
+        self._change(self.status, now)
+
+    def note_block(self, block: Block) -> None:
+        """Keep what remains of a text or a file, if members got it."""
+        if self.status is CircularStatus.ISSUED:
+            self.blocked += (block,)
+            self._change(self.status, block.blocked_at)
 
     def deadline_from(self, rulebook: Rulebook, today: date) -> Deadline | None:
         """The last day for acknowledgements if it is issued ``today``. None if it needs none."""

@@ -110,6 +110,20 @@ class AlreadyCorrected(Conflict):
     title = Text("该通函已被更正", "The circular has already been corrected")
 
 
+class ContentBlocked(Conflict):
+    """This was sent by mistake, and is blocked. The circular says why. Its hash was ``sha256``."""
+
+    zh = "此内容系误发，已被屏蔽，理由见该通函。其校验值为 ``sha256``。"
+    title = Text("此内容已被屏蔽", "This is blocked")
+
+
+class AnswerUnchanged(Invalid):
+    """The corrected answer has the same words as the present one."""
+
+    zh = "更正后的答复与现有答复相同。"
+    title = Text("答复没有变化", "The answer is the same")
+
+
 class NoAcknowledgementAsked(Conflict):
     """The notice does not require an acknowledgement."""
 

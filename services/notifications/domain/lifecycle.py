@@ -23,6 +23,7 @@ class CircularAction(StrEnum):
     ISSUE = "issue"
     CORRECTION = "correction"
     REMINDER = "reminder"
+    BLOCKING = "blocking"
     DISCARDING = "discarding"
 
 
@@ -103,6 +104,7 @@ class PetitionAction(StrEnum):
 
     FORWARDING = "forwarding"
     ANSWER = "answer"
+    CORRECTION = "correction"
 
 
 _A, _N, _E, _D, _P = CircularAction, NoticeAction, EndpointAction, DeliveryAction, PetitionAction
@@ -116,6 +118,7 @@ CIRCULAR = Lifecycle("circular", CircularStatus.DRAFT,
     (_A.ISSUE,        "draft scheduled", "issued",    "secretary"),
     (_A.CORRECTION,   "issued",          "",          "secretary"),
     (_A.REMINDER,     "issued",          "",          "secretary"),
+    (_A.BLOCKING,     "issued",          "",          "secretary"),
     (_A.DISCARDING,   "draft",           "discarded", "secretary"),
 )
 
@@ -164,6 +167,7 @@ PETITION = Lifecycle("petition", PetitionStatus.SUBMITTED,
     # action          from                  to           by
     (_P.FORWARDING, "submitted forwarded", "forwarded", "secretary"),
     (_P.ANSWER,     "submitted forwarded", "answered",  "secretary"),
+    (_P.CORRECTION, "answered",            "",          "secretary"),
 )
 
 DELIVERY = Lifecycle("delivery", DeliveryStatus.PENDING,

@@ -4,6 +4,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from enum import StrEnum
 
+from services.notifications.domain.errors import AnswerUnchanged
 from services.notifications.domain.lifecycle import PETITION, PetitionAction, PetitionStatus
 from shared.kernel.actor import Subject
 
@@ -48,3 +49,10 @@ class Petition:
         self.status = PETITION.after(self.status, PetitionAction(step.kind.value))
         self.steps = (*self.steps, step)
         self.updated_at = step.at
+
+    def correct(self, answer: Step) -> None:
+        """Add an answer that replaces the last one, which stays among the steps. Raises NotAllowedNow and AnswerUnchanged."""
+        PETITION.after(self.status, PetitionAction.CORRECTION)
+        if answer.text == self.steps[-1].text:
+            raise AnswerUnchanged
+        self.steps, self.updated_at = (*self.steps, answer), answer.at

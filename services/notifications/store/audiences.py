@@ -12,13 +12,16 @@ from sqlalchemy import (
     and_,
     any_,
     case,
+    cast,
     exists,
     false,
     func,
+    literal_column,
     or_,
     select,
     true,
 )
+from sqlalchemy.dialects.postgresql import JSONB
 
 from services.notifications.domain.notice import MEMBER_AUDIENCES, AudienceKind
 from services.notifications.store.tables import circulars, notice_addressees, notices
@@ -65,15 +68,34 @@ def was_addressed(member_id: ColumnElement[str]) -> ColumnElement[bool]:
     )
 
 
+_VOID = (
+    select(circulars.c.id)
+    .where(
+        or_(
+            circulars.c.corrected_by.is_not(None),
+            cast(circulars.c.blocked, JSONB).op("@>")(
+                literal_column("""'[{"document_id": null}]'""")
+            ),
+        )
+    )
+    .correlate(None)
+)
+"""The circulars that were corrected, or whose text is blocked."""
+
+
 def owes(member_id: ColumnElement[str]) -> ColumnElement[bool]:
-    """SQL: true if a member is still in the membership in which it got a row of ``notices``, so that it must acknowledge it."""
+    """SQL: true if a member is still in the membership in which it got a row of ``notices``, so that it must acknowledge it.
+
+    Nobody owes this for a circular that was corrected, or whose text is blocked.
+    """
     now, first = roster_periods.alias("now"), roster_periods.alias("first")
     since = (
         select(func.min(first.c.entered_version))
         .join(now, now.c.period_id == first.c.period_id)
         .where(now.c.member_id == member_id, now.c.left_version.is_(None))
     )
-    return func.coalesce(notices.c.register_version >= since.scalar_subquery(), false())
+    is_same = func.coalesce(notices.c.register_version >= since.scalar_subquery(), false())
+    return and_(is_same, notices.c.about_id.not_in(_VOID))
 
 
 def addressees_of(kind: AudienceKind, notice: ColumnElement[bool]) -> Select[Any]:

@@ -191,6 +191,21 @@ async def has_failed(work: Work, member_id: str, representative_id: str) -> bool
     return bool(await work.value(_HAS_FAILED, member_id=member_id, id=representative_id))
 
 
+async def has_last_letter(work: Work, notice_id: str, member_id: str, address: str) -> bool:
+    """True if a notice goes to ``address`` as the last contact address of a unit that has left."""
+    found = await work.value(
+        """
+        SELECT id FROM letters
+        WHERE member_id = :member_id AND notice_id = :notice_id AND representative_id IS NULL
+          AND lower(address) = lower(:address)
+        """,
+        notice_id=notice_id,
+        member_id=member_id,
+        address=address,
+    )
+    return found is not None
+
+
 async def is_left_over(work: Work, representative_id: str) -> bool:
     """True if an earlier release has queued the e-mail about this mandate."""
     return await work.value(_IS_LEFT_OVER, id=representative_id) is not None

@@ -139,6 +139,15 @@ async def read_notice(reading: Reading, notice_id: str) -> Notice:
     return from_row(Notice, row, audience=Audience(row.audience, row.sector, role=row.role))
 
 
+async def digest_of_text(reading: Reading, notice_id: str) -> str:
+    """A value that changes when the text of a notice is blocked."""
+    return str(
+        await reading.value(
+            "SELECT md5(CAST(body AS text)) FROM notices WHERE id = :id", id=notice_id
+        )
+    )
+
+
 async def lock_reading(work: Work, notice_id: str, member_id: str) -> NoticeReading:
     """What a member or an officer has done with a notice, locked. Creates the row if there is none."""
     return NoticeReading(*await work.row(_LOCK_READING, notice_id=notice_id, member_id=member_id))

@@ -193,7 +193,8 @@ def _latest_first(received: Select[Any]) -> Select[Any]:
 
 @cache
 def _one(filters: frozenset[str]) -> Select[Any]:
-    return _chosen(notices.c, filters).where(notices.c.id == bindparam("id"))
+    found = _chosen((*notices.c, *circulars.c["corrected_by", "blocked"]), filters)
+    return found.outerjoin(circulars, _NOTICE_OF_CIRCULAR).where(notices.c.id == bindparam("id"))
 
 
 async def get_notice(reading: Reading, notice_id: str, actor: Actor) -> Any:

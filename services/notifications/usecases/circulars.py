@@ -11,6 +11,7 @@ from services.notifications.domain.circular import (
     Circular,
     Content,
     Preview,
+    RosterAtIssue,
     next_reminder,
     with_documents,
 )
@@ -25,6 +26,7 @@ from services.notifications.store import circular_documents, circulars, notices,
 from services.notifications.store.addressees import Acknowledgements, addressees
 from services.notifications.store.circular_documents import copy_documents, documents_of
 from services.notifications.usecases.inbox import issue_notice
+from services.notifications.usecases.mistakes import tell_of_correction
 from shared.contracts.base import units_by_event
 from shared.contracts.notifications import AcknowledgementDue, CircularNotSentToAll, FormerUnit
 from shared.db.files import Upload
@@ -41,7 +43,9 @@ from shared.kernel.versions import Expected
 async def draft_circular(work: Work, content: Content) -> Circular:
     """Create a draft. Only the secretary sees a circular before its issue."""
     await _check_sector(work, content)
-    circular = Circular(new_id("cir"), content, created_at=work.now, updated_at=work.now)
+    circular = Circular(
+        new_id("cir"), replace(content, mistake=None), created_at=work.now, updated_at=work.now
+    )
     await circulars.save_circular(work, circular)
     return circular
 
@@ -101,10 +105,12 @@ async def discard_circular(work: Work, circular_id: str, expected: Expected) -> 
     return circular
 
 
-async def correct_circular(work: Work, circular_id: str, expected: Expected) -> Circular:
+async def correct_circular(
+    work: Work, circular_id: str, expected: Expected, mistake: str | None = None
+) -> Circular:
     """Create the draft of a correction, with the content of the issued circular."""
     circular = await _lock_expected(work, circular_id, expected)
-    correction = circular.open_correction(new_id("cir"), work.now, work.zone)
+    correction = circular.open_correction(new_id("cir"), work.now, work.zone, mistake)
     await circulars.save_circular(work, circular)
     await circulars.save_circular(work, correction)
     await copy_documents(work, circular_id, correction.id)
@@ -156,9 +162,18 @@ async def issue_due_circular(work: Work) -> int:
     return 1
 
 
-async def _leave_out_former_members(work: Work, circular: Circular) -> None:
+async def _roster_for(work: Work, circular: Circular) -> RosterAtIssue:
+    """A correction can name the units that got the mistake, also if they have left."""
     named = circular.content.audience.member_ids
     roster = await notices.roster_at_issue(work, named)
+    if not (roster.absent and circular.corrects):
+        return roster
+    got = (await circulars.lock_circular(work, circular.corrects)).content.audience.member_ids
+    return replace(roster, absent=tuple(i for i in roster.absent if named[i] not in got))
+
+
+async def _leave_out_former_members(work: Work, circular: Circular) -> None:
+    roster = await _roster_for(work, circular)
     if not roster.absent:
         return
     left = circular.leave_out(roster.absent)
@@ -235,7 +250,7 @@ async def _issue(work: Work, circular: Circular, by: Subject | None) -> None:
         new_id("ntc"),
         number,
         by,
-        roster=await notices.roster_at_issue(work, circular.content.audience.member_ids),
+        roster=await _roster_for(work, circular),
         rulebook=await rulebook_in_force(work),
         now=work.now,
         today=work.today,
@@ -246,6 +261,7 @@ async def _issue(work: Work, circular: Circular, by: Subject | None) -> None:
     if corrected:
         corrected.note_correction_issued(work.now)
         await circulars.save_circular(work, corrected)
+        await tell_of_correction(work, corrected, notice, circular.content.mistake)
 
 
 async def _check_sector(work: Work, content: Content) -> None:

@@ -65,7 +65,7 @@ class LetterBox:
 
     async def _email_of(self, work: Work, taken: Any) -> bytes | None:
         """The e-mail of a letter. None if its addressee must not get it any more."""
-        if taken.notice_id is not None:
+        if taken.notice_id is not None and taken.representative_id is not None:
             return await self._notice_in(work, taken)
         part_of = None
         if taken.officer is not None:
@@ -86,7 +86,8 @@ class LetterBox:
         Both are asked this late, because a letter can wait for a week. The subject names the unit, because a person can act for several.
         """
         id, member_id = taken.representative_id, taken.member_id
-        if await gets_it_as_contact(work, taken.notice_id, member_id, taken.address):
+        sent = taken.notice_id, member_id, taken.address
+        if await gets_it_as_contact(work, *sent) or await letters.has_last_letter(work, *sent):
             return None
         notice, mandate = await read_notice(work, taken.notice_id), await find_mandate(work, id)
         if mandate is None:

@@ -5,10 +5,14 @@ from collections.abc import Sequence
 from services.notifications.domain.errors import PetitionsUnknown
 from services.notifications.domain.petition import Petition, Step
 from services.notifications.store import petitions
-from shared.contracts.notifications import PetitionAdvanced, PetitionSubmitted
+from shared.contracts.notifications import PetitionAdvanced, PetitionCorrected, PetitionSubmitted
+from shared.db.pending import ask_second
 from shared.db.work import Work
-from shared.kernel.actor import Actor, member_of
+from shared.kernel.actor import Actor, Role, member_of
+from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
+from shared.kernel.pending import Change, Question
+from shared.kernel.text import Text
 
 
 async def submit_petition(work: Work, actor: Actor, title: str, text: str) -> Petition:
@@ -43,3 +47,22 @@ async def take_step(work: Work, ids: Sequence[str], step: Step) -> list[Petition
         )
     )
     return taken
+
+
+async def correct_answer(work: Work, petition_id: str, answer: Step) -> Petition:
+    """Replace the answer to a petition. It needs a second secretary. The member gets a notice."""
+    petition = (await petitions.lock_petitions(work, [petition_id])).get(petition_id)
+    if petition is None:
+        raise NotFound
+    petition.correct(answer)
+    await petitions.save_petitions(work, petition)
+    title, unit = petition.title, petition.member_id
+    await work.announce(PetitionCorrected(petition_id=petition_id, member_id=unit, title=title))
+    question = Question(
+        title=Text(f"更正对“{title}”的答复", f"Correct the answer to “{title}”"),
+        changes=(Change("answer", petition.steps[-2].text, answer.text),),
+        roles=frozenset({Role.SECRETARY}),
+        members=(unit,),
+    )
+    await ask_second(work, question)
+    return petition

@@ -5,6 +5,7 @@ import io
 from collections.abc import Awaitable, Callable, Mapping
 from urllib.parse import urljoin
 
+from tests.e2e.pages.convention import agree_as
 from tests.e2e.pages.visitor import Visitor
 from tests.support.association_requests import picture
 from tests.support.ports import free_port
@@ -57,10 +58,17 @@ async def send_a_circular(they: Visitor) -> None:
     await they.do("Remind those who have not")
     await they.follow("Who has not acknowledged")
     await they.open(circular)
-    await they.do("Correct")
+    await they.do("Correct", {"mistake": "期限有误。"})
     await they.open("/circulars?status=draft")
     await they.follow("关于自查的通知")
     await they.do("Discard")
+    for part in ("file", "text"):
+        await they.open(circular)
+        await they.do(f"Block the {part}", {"reasons": "误发。"})
+        await agree_as(they, "registrar")
+        await they.become("secretary")
+    await they.open(circular)
+    await they.sees("cannot be called back")
 
 
 async def state_a_wish(they: Visitor) -> None:
@@ -74,6 +82,21 @@ async def state_a_wish(they: Visitor) -> None:
     await they.do("Pass it on", {"department": "主管部门", "receipt": "收文第7号"})
     await they.do("Answer", {"text": "已转达。"})
     await they.sees("已转达。")
+    await they.do("Correct the answer", {"text": "已口头转达。"})
+    await they.do("Take it back")
+    await they.open(path)
+    await they.do("Correct the answer", {"text": "未转达。"})
+    act = they.path
+    await they.become("secretary-2")
+    await they.open(act)
+    await they.do("Decline", {"reasons": "确已转达。"})
+    await they.become("secretary")
+    await they.open(path)
+    await they.do("Correct the answer", {"text": "已书面转达。"})
+    await agree_as(they, "secretary-2")
+    await they.become("member-c")
+    await they.open(path)
+    await they.sees("已书面转达。")
 
 
 async def choose_what_to_receive(they: Visitor) -> None:

@@ -188,8 +188,8 @@ async def test_erratum_is_a_new_edition_and_leaves_the_old_one_unchanged(
     assert erratum["correction"] == {"zh": "第一行名称应为……", "en": "Line 1 should read …"}
     of_erratum = await office.registrar.post("/v1/bulletins/2/errata", body, expect=201)
     assert (of_erratum["number"], of_erratum["erratum_of"]) == (3, 1)
-    assert await edition(office, 1) == before
-    assert await edition(office, 2) == erratum
+    assert await edition(office, 1) == before | {"errata": [2, 3]}
+    assert await edition(office, 2) == erratum | {"errata": [3]}
     listed = (await office.public.get("/v1/bulletins"))["items"]
     assert [b["number"] for b in listed] == [3, 2, 1]
     assert [e.data["erratum_of"] for e in await office.announced(BulletinPublished)] == [None, 1, 1]

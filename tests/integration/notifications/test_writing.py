@@ -133,7 +133,7 @@ async def test_scheduling_for_a_past_time_is_refused(office: Office) -> None:
 async def test_the_only_action_on_an_issued_circular_is_a_correction(office: Office) -> None:
     await office.member()
     issued = await office.issue()
-    assert issued["allowed_actions"] == ["correction"]
+    assert issued["allowed_actions"] == ["correction", "blocking"]
     for act in ("/unscheduling", "/issue", "/discarding"):
         refused = await office.secretary.ask(
             "POST", path_of(issued) + act, headers=if_match(issued)
@@ -156,7 +156,7 @@ async def test_a_correction_is_a_new_circular_that_names_the_original_number(
     right = await office.secretary.get(path_of(wrong))
     assert right["corrected_by"] == issued["id"]
     assert (right["number"], right["body"]) == (wrong["number"], wrong["body"])
-    assert (right["status"], right["allowed_actions"]) == ("issued", [])
+    assert (right["status"], right["allowed_actions"]) == ("issued", ["blocking"])
     titles = [item["title"]["zh"] for item in await office.inbox(unit)]
     assert titles == [f"更正{wrong['number']}：{wrong['title']['zh']}", wrong["title"]["zh"]]
 

@@ -22,7 +22,7 @@ from services.notifications.domain.circular import Circular, CircularCategory, C
 from services.notifications.domain.lifecycle import CircularStatus
 from services.notifications.domain.notice import Audience, AudienceKind, Wording
 from shared.contracts.base import MemberId, SectorKey
-from shared.http.strict import Body, Choice, Day, Flag, Line, LongProse, Moment
+from shared.http.strict import Body, Choice, Day, Flag, Line, LongProse, Moment, Prose
 from shared.http.views import URL, DeadlineOut, View, sent, shown
 from shared.kernel.actor import Actor, Role
 
@@ -82,6 +82,22 @@ class ToMembers(Body):
         return Audience(AudienceKind.MEMBERS, member_ids=tuple(self.members))
 
 
+Mistake = Annotated[
+    Prose | None,
+    Field(
+        description="Only for a correction: what was wrong. All who got the mistake read it, also if they do not get the new text."
+    ),
+]
+
+
+class CorrectCircular(Body):
+    """What was wrong."""
+
+    model_config = sent({"mistake": "期限应为6月30日，而不是6月3日。"})
+
+    mistake: Mistake = None
+
+
 class DraftCircular(Body):
     """The content and the audience of a circular."""
 
@@ -104,6 +120,7 @@ class DraftCircular(Body):
         Day | None,
         Field(description="The last day for it. Default: as many days as the rulebook gives."),
     ] = None
+    mistake: Mistake = None
 
     def content(self) -> Content:
         """Convert to a domain object."""
@@ -114,6 +131,7 @@ class DraftCircular(Body):
             self.audience.audience(),
             self.acknowledgement_required or self.acknowledge_by is not None,
             self.acknowledge_by,
+            self.mistake,
         )
 
 
@@ -131,6 +149,18 @@ class AudienceOut(View):
     kind: AudienceKind
     sector: str | None
     members: list[str] | None
+
+
+class BlockOut(View):
+    """A file that was sent by mistake and is erased, or without `document_id` the text."""
+
+    document_id: str | None
+    file_name: str | None
+    sha256: Annotated[
+        str, Field(description="Of the file, or of the notice's original in the public log.")
+    ]
+    reasons: str
+    blocked_at: datetime
 
 
 class CircularOut(View):
@@ -159,6 +189,8 @@ class CircularOut(View):
             "corrects": None,
             "correction_id": None,
             "corrected_by": None,
+            "mistake": None,
+            "blocked": [],
             "created_at": DRAFTED_AT,
             "updated_at": ISSUED_AT,
         }
@@ -199,6 +231,8 @@ class CircularOut(View):
     ]
     created_at: datetime
     updated_at: datetime
+    mistake: Annotated[str | None, Field(description="For a correction, what was wrong.")]
+    blocked: list[BlockOut]
 
     @classmethod
     def of(cls, circular: Circular, actor: Actor, public_url: str, **more: Any) -> Self:
@@ -221,6 +255,8 @@ class CircularOut(View):
             ),
             acknowledgement_required=content.acknowledgement_required,
             acknowledge_by=content.acknowledge_by,
+            mistake=content.mistake,
+            blocked=[BlockOut.from_row(block) for block in circular.blocked],
             ordered_by=ordered_by.sub if ordered_by and for_writer else None,
             correction_id=circular.correction_id if for_writer else None,
             **more,

@@ -55,6 +55,14 @@ class AnswerPetitions(Body):
     text: Prose
 
 
+class CorrectAnswer(Body):
+    """The whole answer as it should have been."""
+
+    model_config = sent({"text": "主管部门将于下月公布统一接口。"})
+
+    text: Prose
+
+
 class StepOut(View):
     """A step of the organ. Only the secretary sees who took it."""
 
@@ -64,6 +72,7 @@ class StepOut(View):
     department: str | None
     receipt: str | None
     text: str | None
+    is_replaced: Annotated[bool, Field(description="True for an answer that was corrected later.")]
 
 
 class PetitionOut(View):
@@ -87,6 +96,7 @@ class PetitionOut(View):
                     "department": "通信管理局",
                     "receipt": "收文〔2026〕118号",
                     "text": None,
+                    "is_replaced": False,
                 }
             ],
             "created_at": ISSUED_AT,
@@ -111,7 +121,11 @@ class PetitionOut(View):
         """Convert a petition for its member or for the secretary."""
         for_secretary = actor.has(Role.SECRETARY)
         steps = [
-            StepOut.from_row(step, by=step.by.sub if for_secretary else None)
+            StepOut.from_row(
+                step,
+                by=step.by.sub if for_secretary else None,
+                is_replaced=step.kind is StepKind.ANSWER and step is not petition.steps[-1],
+            )
             for step in petition.steps
         ]
         return cls.from_row(

@@ -70,7 +70,7 @@ def test_each_status_allows_these_actions() -> None:
         ],
         "returned": ["resubmission", "mandate", "refusal", "retraction", "closing"],
         "approved": ["succession", "mandate", "instrument", "retraction", "closing"],
-        "refused": [],
+        "refused": ["correction", "reopening"],
         "acceded": [],
         "retracted": [],
         "closed": [],
@@ -78,7 +78,9 @@ def test_each_status_allows_these_actions() -> None:
 
 
 def test_an_application_is_live_until_it_is_refused_signed_retracted_or_closed() -> None:
-    assert {status for status in ApplicationStatus if not APPLICATION.is_final(status)} == LIVE
+    assert {
+        status for status in ApplicationStatus if "retraction" in APPLICATION.allowed(status)
+    } == LIVE
 
 
 def test_the_review_is_due_thirty_days_after_submission_in_the_organs_time_zone() -> None:

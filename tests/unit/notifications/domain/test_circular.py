@@ -54,6 +54,7 @@ ACTIONS: dict[CircularAction, Callable[[Circular], object]] = {
     CircularAction.ISSUE: issue,
     CircularAction.CORRECTION: lambda c: c.open_correction("cir_2", NOW, ZONE),
     CircularAction.REMINDER: lambda c: c.remind(NOW),
+    CircularAction.BLOCKING: lambda c: c.begin_blocking(NOW),
     CircularAction.DISCARDING: lambda c: c.discard(NOW),
 }
 
@@ -62,7 +63,7 @@ def test_allowed_actions_of_each_status() -> None:
     assert {status.value: CIRCULAR.allowed(status) for status in CircularStatus} == {
         "draft": ["draft", "scheduling", "issue", "discarding"],
         "scheduled": ["scheduling", "unscheduling", "issue"],
-        "issued": ["correction", "reminder"],
+        "issued": ["correction", "reminder", "blocking"],
         "discarded": [],
     }
 
@@ -225,10 +226,17 @@ def test_correction_of_an_untranslated_title_is_untranslated() -> None:
     )
 
 
+def test_a_scheduled_copy_of_a_blocked_text_does_not_go_out_by_itself() -> None:
+    circular = scheduled()
+    circular.block_text("误发。", NOW)
+    assert circular.status is CircularStatus.DRAFT
+    assert circular.scheduling_refused == "content_blocked"
+
+
 def test_second_open_correction_is_refused() -> None:
     circular = issued()
     circular.open_correction("cir_2", NOW, ZONE)
-    assert circular.open_to({"secretary"}) == ["reminder"]
+    assert circular.open_to({"secretary"}) == ["reminder", "blocking"]
     with pytest.raises(CorrectionOpen) as refused:
         circular.open_correction("cir_3", NOW, ZONE)
     assert refused.value.facts == {"correction_id": "cir_2"}

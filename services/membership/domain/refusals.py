@@ -1,0 +1,60 @@
+"""Registrars put a refusal right: they correct its words, or take it back."""
+
+from dataclasses import replace
+from datetime import date, datetime
+
+from services.membership.domain.application import HANDLING_RULES, Application, ApplicationKind
+from services.membership.domain.earlier_refusal import EarlierRefusal
+from services.membership.domain.errors import AlreadyMember, NothingChanged
+from services.membership.domain.lifecycle import APPLICATION, ApplicationAction
+from services.membership.domain.member import Member
+from shared.kernel.actor import Subject
+
+
+def correct_refusal(
+    application: Application, by: Subject, ground: str, reasons: str, now: datetime
+) -> None:
+    """Replace the ground and the reasons. The day of the decision stays. Raises NothingChanged, and what a refusal raises."""
+    APPLICATION.after(application.status, ApplicationAction.CORRECTION)
+    new = replace(application, status=APPLICATION.start)
+    new.refuse(by, ground, reasons, now)
+    if (new.ground, new.reasons) == (application.ground, application.reasons):
+        raise NothingChanged
+    _keep_refusal(application, by, now, None)
+    application.ground, application.reasons = new.ground, new.reasons
+
+
+def reopen(
+    application: Application,
+    by: Subject,
+    because: str,
+    unit: Member | None,
+    review_due_on: date,
+    now: datetime,
+) -> None:
+    """Take the refusal back, so that the review begins again. Raises AlreadyMember or the refusals of ``HANDLING_RULES``.
+
+    ``unit``: the legal entity in the register today. If it has joined and left meanwhile, the application is a return.
+    """
+    status = APPLICATION.after(application.status, ApplicationAction.REOPENING)
+    if unit is not None:
+        if unit.is_member:
+            raise AlreadyMember
+        application.kind, application.member_id = ApplicationKind.RETURN, unit.id
+        application.cancellation_deciders = unit.cancellation_deciders
+    for rule in HANDLING_RULES:
+        rule(application, by)
+    _keep_refusal(application, by, now, because)
+    application.status, application.missing = status, ()
+    application.ground = application.reasons = None
+    application.decided_by = application.decided_at = application.reminded_at = None
+    application.review_due_on = review_due_on
+
+
+def _keep_refusal(
+    application: Application, by: Subject, now: datetime, because: str | None
+) -> None:
+    said = application.ground and application.ground.value, application.reasons
+    application.earlier_refusals += (EarlierRefusal(*said, application.decided_at, now, because),)
+    application.handlers |= {by, application.decided_by or by}
+    application.version += 1
