@@ -17,6 +17,7 @@ from deploy.portal.words import LANGUAGES
 
 ELSEWHERE = {
     "/convention/translations": "/convention",
+    "/rulebook": "/convention",
     "/cases-agenda": "/agenda",
     "/notifications-agenda": "/agenda",
 }

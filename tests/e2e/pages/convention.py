@@ -124,7 +124,7 @@ async def give_up_proposals(they: Visitor) -> None:
 
 
 async def change_a_house_rule(they: Visitor) -> None:
-    """The secretary sets a term, a registrar agrees (Art. 30)."""
+    """The secretary sets a term, and a registrar agrees (Art. 30)."""
     await they.become("secretary")
     await they.open("/interpretations")
     said = {"provision_id": "Article 19", "text.zh": "三十五日。", "reasons.zh": "原期限过短。"}
@@ -133,7 +133,7 @@ async def change_a_house_rule(they: Visitor) -> None:
     await they.sees("35 days")
     await agree_as(they, "registrar")
     await they.open("/rulebook")
-    await they.sees("35 days")
+    await they.sees("三十五日。")
 
 
 async def explain_the_convention(they: Visitor) -> None:

@@ -35,4 +35,5 @@ async def cancel(work: Work, member_id: str, case_id: str, day: int | None) -> N
 async def reversed_by_two(work: Work, member_id: str) -> None:
     if ended := (await get_member(work, member_id)).periods[-1].ended:
         await endings.reverse_ending(work, ended.id, Reversal("2026-119", Subject(ISSUER, "first")))
-        await endings.confirm_ending(work, ended.id, Subject(ISSUER, "second"), None)
+        if not (await get_member(work, member_id)).is_member:  # else one was enough
+            await endings.confirm_ending(work, ended.id, Subject(ISSUER, "second"), None)
