@@ -1,11 +1,13 @@
 """Endings that cannot be reversed, identifiers that two units have exchanged, and identifiers that a unit had before."""
 
+import asyncio
 import csv
 import io
 
 from deploy.embedded.caller import if_match, path_of
 from deploy.embedded.member_list import invented_member_list
 from shared.contracts.membership import MemberParticularsChanged, MemberRecordChanged
+from shared.db.migrations import downgrade, upgrade
 from shared.kernel.actor import Role
 from tests.integration.membership.office import Json, Office, Unit
 
@@ -84,3 +86,12 @@ async def test_a_former_identifier_is_found_and_named_to_the_registrar(office: O
     assert refused["member_id"] == unit.member_id
     assert refused["problems"] == ["identifier: a unit on the register had this identifier before"]
     assert (await imported(unit.identifier))["status"] == "done"
+
+
+async def test_an_upgrade_finds_the_identifiers_of_earlier_corrections(office: Office) -> None:
+    unit, service = await office.member(), office.service
+    await corrected(office, unit, identifier=office.unit().identifier)
+    url = service.settings.database_url.get_secret_value()
+    await asyncio.to_thread(downgrade, url, service.migrations, "0024")
+    await asyncio.to_thread(upgrade, url, service.migrations)
+    assert await office.scalar("SELECT former_identifiers FROM members") == [unit.identifier]
