@@ -116,7 +116,12 @@ async def read_next(api: Api, item: Item | None) -> list[Duty]:
         steps = [replace(step, what="duty.close", who=("time",)) for step in steps]
     details = item.get("details") or {}
     endings = details.get("announced_endings", ())
-    if details.get("awaited_correction") or any(one["is_unconfirmed"] for one in endings):
+    awaits_reversal = item.get("reversal") and item["status"] == "in_effect"
+    if (
+        awaits_reversal
+        or details.get("awaited_correction")
+        or any(one["is_unconfirmed"] for one in endings)
+    ):
         steps.append(of_object(item, "duty.ending", ("second_registrar",)))
     if item.get("object") == "circular" and item["status"] == "issued" and item["acknowledge_by"]:
         asked = of_object(item, "circular.acknowledgement_term", ("member",))

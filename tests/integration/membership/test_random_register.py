@@ -101,6 +101,17 @@ class Walk:
         rules.leaves_on = day
         self.pass_to(self.today)
 
+    async def leaves_by_mistake(self) -> None:
+        """A unit withdraws and takes that back on the same day. Nothing may show it."""
+        if (place := self.one(member=True)) is None:
+            return
+        unit = self.units[place]
+        awaited = any(other.merges_into == unit.member_id for other in self.rules)
+        if not (awaited or self.rules[place].leaves_on):
+            chair = self.office.acting_for(unit, self.chairs[place])
+            await chair.post(f"{unit.path}/withdrawal", {})
+            await chair.ask("DELETE", f"{unit.path}/withdrawal", expect=200)
+
     async def merges(self) -> None:
         """Two registrars record a merger, and nobody objects."""
         place, into = self.one(member=True), self.one(member=True)
@@ -159,7 +170,7 @@ class Walk:
         self.today = await self.office.today()
         self.pass_to(self.today)
         acts = [self.joins, self.joins, self.is_renamed, self.is_renamed, self.is_handed_over]
-        acts += [self.leaves, self.merges, self.are_changed_by_a_list]
+        acts += [self.leaves, self.leaves_by_mistake, self.merges, self.are_changed_by_a_list]
         await self.random.choice(acts)()
 
     def by_id(self) -> dict[str, UnitRules]:
