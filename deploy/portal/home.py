@@ -19,14 +19,11 @@ MOST_DUTIES = 20
 
 _MINE = f"mine=true&days=366&limit={MOST_DUTIES}"
 AGENDAS = {
-    "cases": f"signed-in: cases-agenda?{_MINE}",
+    "cases": f"member case_officer mediator: cases-agenda?{_MINE}",
     "ballots": f"member {DECIDERS}: amendments-agenda?{_MINE}",
     "register": f"member guest {DECIDERS}: membership-agenda?{_MINE}",
     "circulars": f"member {DECIDERS}: notifications-agenda?{_MINE}",
 }
-
-_AS_PERSON = {"cases": f"{AGENDAS['cases']}&overdue=true"}
-"""A representative can be named to judge a case, and does that for no unit."""
 
 _YOURSELF = {"member_id": NO_MEMBER, "legal_name_zh": "您本人", "legal_name_en": "yourself"}
 
@@ -72,10 +69,10 @@ async def read_work(api: Api, shown: Mapping[str, Any], missed: set[str]) -> dic
     ``shown``: the results of its calls. ``missed``: the calls without an answer. One service must not hide the duties in others.
     """
     me = api.visitor
-    found, own, as_person, progress = await asyncio.gather(
+    found, own, from_outside, progress = await asyncio.gather(
         _read(api, LISTS, missed),
         _read_agendas(api, missed),
-        _read(api.acting_for(NO_MEMBER), _AS_PERSON if me.is_one_of("member") else {}, missed),
+        _read_only_case(api, missed),
         _read(api, {} if missed else first_steps.calls_for(shown), missed),
     )
     units = {one["member_id"]: one for one in _listed(found["mandates"])}
@@ -86,7 +83,7 @@ async def read_work(api: Api, shown: Mapping[str, Any], missed: set[str]) -> dic
     )
     chosen = units.get(me.member) if others else None
     waiting = [*duties.of_unit(own, chosen), *_in_lists(found), *_supervised(found)]
-    waiting += duties.of_unit(as_person.values(), _YOURSELF)
+    waiting += from_outside
     for unit, agendas in zip(included, theirs, strict=True):
         waiting += duties.of_unit(agendas, unit)
     steps = [] if missed else first_steps.steps_for(me, units.get(me.member), {**shown, **progress})
@@ -164,6 +161,21 @@ def _supervised(found: Mapping[str, Any]) -> Iterator[Duty]:
     yield from late
     if late and found["supervised"]["has_more"]:
         yield Duty("agenda", MORE)
+
+
+async def _read_only_case(api: Api, missed: set[str]) -> list[Duty]:
+    """The case of a person from outside, also while it waits for others. A representative judges it for no unit."""
+    if api.visitor.is_one_of("case_officer authority"):
+        return []
+    own, unit = api.acting_for(NO_MEMBER), _YOURSELF if api.visitor.is_one_of("member") else None
+    cases = _listed((await _read(own, {"it": ": violation-cases?limit=1"}, missed))["it"])
+    if not cases:
+        return []
+    about = f"about={duties.path_of(cases[0]['url'])}"
+    agenda = await _read(own, {"it": f": cases-agenda?{_MINE}&overdue=true&{about}"}, missed)
+    found = list(duties.of_unit(agenda.values(), unit))
+    later = of_object(cases[0], "duty.outside", ("case_officer",))
+    return [replace(one, what="duty.judging") for one in found] or [replace(later, unit=unit)]
 
 
 async def _read_agendas(api: Api, missed: set[str]) -> list[Item | None]:

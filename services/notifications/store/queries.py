@@ -224,7 +224,8 @@ def all_read(filters: frozenset[str]) -> Insert:
 def _counts(filters: frozenset[str]) -> Select[int, int]:
     conditions = _OF_OFFICERS if "roles" in filters else _INBOX_FILTERS
     return _chosen([], filters).with_only_columns(
-        *(func.count().filter(conditions[n]).label(n) for n in ("unread", "unacknowledged"))
+        func.count().filter(conditions["unread"]).label("unread"),
+        func.count().filter(conditions["unacknowledged"]).label("unacknowledged"),
     )
 
 

@@ -21,7 +21,7 @@ async def write_of_officer(work: Work, event: OfficerChanged) -> None:
     links = {one.account: "/v1/officers" for one in known if one.roles != []}
     if before and not is_new:
         links[before.account] = HOME
-    links[event.account] = f"/v1/violation-cases/{event.only_case}" if event.only_case else HOME
+    links[event.account] = HOME  # it has the case of a person from outside
     fields = {
         **dict(event),
         "roles": in_words(event.roles),

@@ -141,17 +141,37 @@ async def decide_a_case(they: Visitor) -> None:
     await they.sees("Internal circular")
 
 
+async def name_a_lawyer(they: Visitor, case: str) -> None:
+    """A case officer passes the link on the page of a case to the secretary, and a registrar agrees."""
+    await they.become("case_officer")
+    await they.open(case)
+    await they.page.get_by_text("If nobody in the office may decide").click()
+    link = await they.page.get_by_role("link", name="Name a person").get_attribute("href")
+    await they.become("secretary")
+    await they.page.goto(f"{they.url}{link}")
+    await they.do("Add an officer", {"name": "周律师", "account": "dev:lawyer"})
+    await they.become("registrar")
+    await they.open("/")
+    await they.follow("周律师")
+    await they.do("Agree")
+
+
 async def reconsider_a_case(they: Visitor) -> None:
-    """The member of the last case asks for a reconsideration. A third officer confirms the decision."""
+    """The member of the last case asks for a reconsideration. A lawyer, whom two officers name, confirms the decision."""
     await they.become("member-b")
     await they.open("/violation-cases")
     await they.follow_first()
     path = they.path
     await they.do("Ask for reconsideration", {**THEIR_TEXT, "complete": True})
-    await they.become("case_officer-3")
-    await they.open(path)
+    await name_a_lawyer(they, path)
+    await they.become("lawyer")
+    await they.open("/")
+    await they.sees("Decide or review")
+    await they.follow("Decide or review")
     await they.do("Handle this case", {"capacity": "reviewer", "no_conflict": True})
     await they.do("Decide the reconsideration", {"outcome": "upheld", "text": "维持原决定。"})
+    await they.become("case_officer-3")
+    await they.open(path)
     await they.do("Publish", {"text.zh": "经复议，维持原决定。"})
     await they.do("Correct the published result", {"text.zh": "该单位已整改。"})
 

@@ -8,6 +8,7 @@ from shared.kernel.actor import Role, Scope, Subject
 from tests.integration.cases.test_agenda import AGENDA, CASES, calendar_of, due
 from tests.support.a_case import DECISION, FINDINGS, HEARD, SAID, C, Case
 from tests.support.case_office import CaseOffice
+from tests.support.case_pages import CasePages
 from tests.support.staff import enter_officer
 from tests.support.suite import ISSUER
 
@@ -35,7 +36,7 @@ async def with_officers(office: CaseOffice, *numbers: int) -> None:
 
 
 async def test_a_lawyer_decides_one_case_hears_of_each_turn_and_is_out_afterwards(
-    office: CaseOffice,
+    office: CaseOffice, pages: CasePages
 ) -> None:
     await with_officers(office, 1, 5)
     case, other = await Case.opened(office), await Case.opened(office)
@@ -82,7 +83,9 @@ async def test_a_lawyer_decides_one_case_hears_of_each_turn_and_is_out_afterward
     assert not await sees(lawyer, case.path)
     await case.do(case.unit, "reconsideration-request", HEARD)
     assert [await sees(lawyer, path) for path in (case.path, files[0])] == [False, False]
-    assert (await office.officer(1).get(case.path))["lacks_officer"] == "reviewer"
+    page = await pages.open(("officer 1", Role.CASE_OFFICER), case.path)
+    assert "needs somebody in the capacity “Reviewer”" in page
+    assert f"only_case={case.id}" in page
 
 
 async def test_who_has_represented_a_unit_of_the_case_sees_nothing_of_it(

@@ -101,7 +101,7 @@ async def test_the_feed_has_only_what_is_public(office: Office, publisher: Amend
     assert links == ["http://suite.test/zh/", "http://suite.test/zh/bulletins/7"], "for people"
 
 
-async def test_officers_read_the_notices_to_their_role_together(
+async def test_each_officer_reads_the_notices_to_the_role(
     office: Office, publisher: Amendments
 ) -> None:
     unit = await office.member()
@@ -112,8 +112,8 @@ async def test_officers_read_the_notices_to_their_role_together(
     assert (await secretary.get("/v1/inbox/counts"))["unread"] == 1
     await secretary.post(f"/v1/inbox/{item['id']}/read")
     colleague = office.app.as_("colleague", Role.SECRETARY, Role.REGISTRAR)
-    assert (await colleague.get(f"/v1/inbox/{item['id']}"))["status"] == "read"
-    assert (await colleague.get("/v1/inbox/counts"))["unread"] == 0
+    assert (await colleague.get(f"/v1/inbox/{item['id']}"))["status"] == "unread"
+    assert (await secretary.get("/v1/inbox/counts"))["unread"] == 0
     registrar = office.app.as_("registrar", Role.REGISTRAR)
     assert (await registrar.get("/v1/inbox"))["items"] == await office.inbox(unit) == []
     await registrar.get(f"/v1/inbox/{item['id']}", expect=404)
