@@ -108,7 +108,7 @@ async def read_bulletin(
             headers={"Vary": "Accept"},
         )
     response.headers["Vary"] = "Accept"
-    return _bulletin(row, desk.url, await store.errata_to(desk.reading, row))
+    return _bulletin(row, desk.url)
 
 
 @router.post(
@@ -121,16 +121,16 @@ async def publish_erratum(number: Number, body: PublishErratum, desk: CurrentDes
     """The erratum is a new numbered edition. The edition that it corrects stays, and names it in `errata`."""
     correction = body.correction_zh, body.correction_en
     erratum = await usecases.publish_erratum(desk.work, number, *correction)
-    return _bulletin(await store.get_edition(desk.work, erratum), desk.url, [])
+    return _bulletin(await store.get_edition(desk.work, erratum), desk.url)
 
 
-def _bulletin(row: Row[Any], url: str, errata: list[int]) -> BulletinOut:
+def _bulletin(row: Row[Any], url: str) -> BulletinOut:
     edition: Edition = row.content
     movements = [
         MovementLineOut.from_row(movement, is_late=movement.on < edition.from_day)
         for movement in edition.movements
     ]
-    return _shown(BulletinOut, row, url, movements=movements, errata=errata)
+    return _shown(BulletinOut, row, url, movements=movements, errata=row.errata)
 
 
 def _shown(kind: type[T], row: Row[Any], url: str, **more: Any) -> T:

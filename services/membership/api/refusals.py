@@ -7,7 +7,7 @@ from services.membership.api.desk import CurrentDesk
 from services.membership.api.routing import REGISTRAR
 from services.membership.api.schemas.applications import ApplicationOut, RefuseApplication
 from services.membership.usecases import refusals
-from shared.http.etags import RequiredIfMatch
+from shared.http.etags import IfMatch
 from shared.http.route import WorkRoute
 from shared.http.second import KEPT
 from shared.http.strict import Body, Prose
@@ -33,7 +33,7 @@ class ReopenApplication(Body):
 async def correct_refusal(
     application_id: ApplicationId,
     body: RefuseApplication,
-    expected: RequiredIfMatch,
+    expected: IfMatch,
     desk: CurrentDesk,
 ) -> ApplicationOut:
     """It needs a second registrar. The former words stay in `earlier_refusals`, and the applicant is told."""
@@ -48,7 +48,7 @@ async def correct_refusal(
 async def reopen_application(
     application_id: ApplicationId,
     body: ReopenApplication,
-    expected: RequiredIfMatch,
+    expected: IfMatch,
     desk: CurrentDesk,
 ) -> ApplicationOut:
     """It needs a second registrar. The application is `submitted` again, with a new term, and the applicant is told."""

@@ -25,7 +25,21 @@ _LOCK = text("SELECT pg_advisory_xact_lock(hashtext('bulletins'))")
 _CHECKPOINT = select(register_head.c.log_checkpoint)
 _KEEP_CHECKPOINT = update(register_head).values(log_checkpoint=bindparam("checkpoint"))
 _NUMBERS = select(bulletins.c.number, bulletins.c.erratum_of)
-_ONE = select(bulletins).where(bulletins.c.number == bindparam("number"))
+_later = bulletins.alias("later").c
+_ERRATA = (
+    select(_later.number)
+    .where(
+        _later.erratum_of == func.coalesce(bulletins.c.erratum_of, bulletins.c.number),
+        _later.number > bulletins.c.number,
+    )
+    .order_by(_later.number)
+    .scalar_subquery()
+)
+"""The errata to an edition. For an erratum, these are the later ones to the same edition."""
+
+_ONE = select(bulletins, func.array(_ERRATA).label("errata")).where(
+    bulletins.c.number == bindparam("number")
+)
 _VERSION = func.json_extract_path_text(bulletins.c.content, "register", "version")
 _DAYS = select(
     FIRST_CHANGE_ON.label("first_change_on"),
@@ -67,16 +81,6 @@ async def numbers_with(work: Work, member_id: str, kind: MovementKind, day: date
     """The editions that say that a unit joined or ceased on ``day``."""
     rows = await work.rows(
         _WITH_MOVEMENT, member_id=member_id, kind=kind.value, day=day.isoformat()
-    )
-    return [row.number for row in rows]
-
-
-async def errata_to(reading: Reading, edition: Row[Any]) -> list[int]:
-    """The numbers of the errata to an edition. For an erratum, these are the later ones to the same edition."""
-    rows = await reading.rows(
-        "SELECT number FROM bulletins WHERE erratum_of = :original AND number > :number ORDER BY number",
-        original=edition.erratum_of or edition.number,
-        number=edition.number,
     )
     return [row.number for row in rows]
 
