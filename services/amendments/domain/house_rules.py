@@ -3,10 +3,9 @@
 from dataclasses import replace
 from datetime import date, timedelta
 
-from shared.kernel.pending import Change
-
 from services.amendments.domain.headings import ProvisionKind
 from services.amendments.domain.version import Version
+from shared.kernel.pending import Change
 from shared.kernel.ratio import Ratio
 from shared.kernel.rulebook import HOLIDAYS, REFERENCE_RULEBOOK, Rulebook
 from shared.kernel.terms import Term

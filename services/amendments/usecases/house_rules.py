@@ -2,15 +2,14 @@
 
 from datetime import date
 
-from shared.db.pending import ask_second
-from shared.kernel.pending import Change, Question
-
 from services.amendments.domain.house_rules import changed_keys, changes_between, ends_rule_of_two
 from services.amendments.usecases.convention import rule_value
 from shared.contracts.second_officer import RuleOnArticle, RulesChanged
+from shared.db.pending import ask_second
 from shared.db.work import Work
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
+from shared.kernel.pending import Change, Question
 from shared.kernel.rulebook import Rulebook
 from shared.kernel.text import Text
 

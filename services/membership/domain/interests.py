@@ -2,9 +2,8 @@
 
 from collections.abc import Sequence
 
-from shared.kernel.pending import OfficerIsConcerned
-
 from shared.kernel.lifecycle import Withheld
+from shared.kernel.pending import OfficerIsConcerned
 
 
 def kept_from_concerned(

@@ -1,17 +1,17 @@
 """A unit that had left comes back. Whoever acts for it then gets its record, so its former people hear of it."""
 
-from shared.db.pending import ask_second
-from shared.kernel.pending import Change, Question
-
 from services.membership.domain.application import Application
+from services.membership.domain.mandate import MandateKind
 from services.membership.domain.member import Member
 from services.membership.domain.particulars import Particulars, in_effect
 from services.membership.store import members
 from shared.contracts.second_officer import ReturnRequested
+from shared.db.pending import ask_second
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.work import Work
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
+from shared.kernel.pending import Change, Question
 from shared.kernel.text import Text
 
 COMPARED = ("legal_name_zh", "legal_name_en", "legal_representative", "contact_email")
@@ -23,13 +23,12 @@ async def ask_about_return(work: Work, application: Application) -> None:
     if former is None:
         return
     was, becomes = _last_particulars(former), application.particulars
+    account = application.legal_representative_subject.sub
     question = Question(
         title=Text(f"让{was.legal_name_zh}重新加入", f"Let {was.legal_name_en} join again"),
         changes=(
             *(Change(name, getattr(was, name), getattr(becomes, name)) for name in COMPARED),
-            Change(
-                "legal_representative_subject", None, application.legal_representative_subject.sub
-            ),
+            Change("legal_representative_subject", _last_account(former), account),
         ),
         roles=frozenset({Role.REGISTRAR}),
         members=(former.id,),
@@ -53,6 +52,12 @@ def news_of_return(former: Member, becomes: Particulars, *, is_decided: bool) ->
         legal_representative=becomes.legal_representative,
         is_decided=is_decided,
     )
+
+
+def _last_account(former: Member) -> str | None:
+    """That of its last legal representative. Anybody can write this person's name into an application."""
+    legal = [m for m in former.mandates if m.kind is MandateKind.LEGAL_REPRESENTATIVE]
+    return max(legal, key=lambda m: m.valid_from).subject.sub if legal else None
 
 
 def _last_particulars(former: Member) -> Particulars:

@@ -1,7 +1,5 @@
 """What corrections, ended mandates, endings and claim codes share: the registrars hear of them, and who has an interest cannot agree."""
 
-from shared.kernel.pending import OfficerIsConcerned
-
 from services.membership.domain.member import Member
 from services.membership.domain.particulars import row_of
 from services.membership.domain.period import Ending
@@ -10,6 +8,7 @@ from shared.contracts.second_officer import Entered, EntryWaits
 from shared.db.work import Work
 from shared.kernel.actor import Subject
 from shared.kernel.ids import new_id
+from shared.kernel.pending import OfficerIsConcerned
 
 
 async def check_no_interest(work: Work, registrar: Subject, *units: str | None) -> None:
