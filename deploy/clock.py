@@ -96,7 +96,7 @@ class TestClock:
         now, step = await self.now(), target
         for part in self._timed:
             async with part.database.begin() as work:
-                for timer in part.service.timers:
+                for timer in part.service.procedure_timers():
                     due = await timer.next_due(work) if timer.next_due else None
                     if due is not None and now < due < step:
                         step = due
@@ -110,7 +110,7 @@ class TestClock:
 
     async def _run_timers(self) -> None:
         for part in self._timed:
-            for timer in part.service.timers:
+            for timer in part.service.procedure_timers():
                 while await timer.run(part.database):
                     pass
             async with part.database.read() as reading:  # the services run in other processes
