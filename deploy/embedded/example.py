@@ -79,9 +79,9 @@ class Example(Demo):
         """The past: members, one of them with its own system, an amendment, a settled dispute and a published case."""
         with self._progress:
             await self._secretary.put("/v1/association", ASSOCIATION)
-            for hint, name in OFFICERS.items():
+            for hint, name in OFFICERS.items():  # refused where people sign in by e-mail
                 officer = {"name": name, "account": f"dev:{hint}"}
-                await self._secretary.post("/v1/officers", officer, expect=201)
+                await self._secretary.ask("POST", "/v1/officers", officer)
             await self.import_members()
             self._units = list(self._representatives)
             self._people = _PeopleOfTheBar(self._http, self._issuer, self._units, self._advance)

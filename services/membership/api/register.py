@@ -69,7 +69,7 @@ class CallerOut(View):
     is_known: Annotated[
         bool,
         Field(
-            description="Whether the caller has or had a mandate, is a party to an application, or signs in with the contact"
+            description="Whether the caller has or had a mandate or an office, is a party to an application, or signs in with the contact"
             " address of a unit."
         ),
     ]

@@ -30,7 +30,13 @@ NOTHING = httpx.Response(
 )
 """The API does not have this."""
 
-DATA = ("/v1/rulebook", "/v1/convention", "/v1/event-types", "/v1/association")
+DATA = (
+    "/v1/officers/names",
+    "/v1/rulebook",
+    "/v1/convention",
+    "/v1/event-types",
+    "/v1/association",
+)
 """What the association's own words come from."""
 
 
