@@ -33,8 +33,8 @@ def changes_of_import(
 ) -> list[Change]:
     """What an import changes besides rules. The digest stands for the words."""
     found = [
-        Change("articles", replaced and _articles(replaced), _articles(version)),
-        Change("text_digest", replaced and replaced.text.digest, version.text.digest),
+        Change("articles", _articles(replaced) if replaced else None, _articles(version)),
+        Change("text_digest", replaced.text.digest if replaced else None, version.text.digest),
     ]
     if before.sectors != after.sectors:
         found.append(Change("sectors", _sectors(before), _sectors(after)))
