@@ -11,8 +11,8 @@ import httpx
 
 from deploy.issuer import Signer
 from deploy.portal.api import Api, Refused, Visitor
-from services.membership.domain.officer import Named, Officer
 from shared.kernel.actor import Role, Subject
+from shared.kernel.officer import Named, Officer
 
 ANSWERS = "offices.json"
 """Beside the issuer's key: the last answer about each officer, for the time when membership is down."""
@@ -42,7 +42,8 @@ class Offices:
         except TimeoutError:
             return
         except Refused as refused:
-            if refused.status == HTTPStatus.NOT_FOUND and self._answers.pop(address, None):
+            if refused.status == HTTPStatus.NOT_FOUND and address in self._answers:
+                del self._answers[address]
                 self._save()
             return
         if found != self._answers.get(address):

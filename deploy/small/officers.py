@@ -7,8 +7,8 @@ from typing import Any
 
 from deploy.small.settings import SUITE, database_of
 from deploy.small.system import ADMINISTRATOR, Stop, run
-from services.membership.domain.officer import Named, Officer
 from shared.kernel.actor import Role, Subject
+from shared.kernel.officer import Named, Officer
 
 LAST_KNOWN = SUITE.with_name("officers.json")
 _PATIENCE = {"PGCONNECT_TIMEOUT": "5", "PGOPTIONS": "-c statement_timeout=5s"}

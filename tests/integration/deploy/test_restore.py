@@ -94,6 +94,23 @@ def test_an_administrator_needs_no_databases_and_gets_a_protected_history(
     assert "is not empty. Restore into new databases" in again.output
 
 
+def test_a_restoration_names_who_is_an_officer_again(
+    postgres: TestPostgres, full: Urls, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    execute(
+        full["membership"],
+        """
+        INSERT INTO officers (id, subject, name, account, roles, version)
+        VALUES ('1', 'i li', '李敏', 'li@a.cn', '{secretary}', 1), ('2', 'i he', '何平', 'he@a.cn', '{}', 2)
+        """,
+    )
+    assert CliRunner().invoke(app, ["backup", str(tmp_path / "new.zip")]).exit_code == 0
+    use(monkeypatch, {name: postgres.clone("empty", lambda _url: None) for name in NAMES})
+    said = restore(tmp_path / "new.zip").output
+    assert "李敏 <li@a.cn>: secretary" in said
+    assert "何平" not in said
+
+
 def test_a_repetition_restores_only_what_is_missing(postgres: TestPostgres, empty: Urls) -> None:
     as_administrator = postgres.server.url(empty["amendments"].split("?")[0].rpartition("/")[2])
     execute(as_administrator, "ALTER SCHEMA public OWNER TO postgres")
