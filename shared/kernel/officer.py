@@ -15,7 +15,7 @@ class Officer:
 
     ``subject``: who it is, for ever. ``account``: what it signs in with. ``roles``: None if they come from the association's
     own provider. ``only_case``: a person from outside sees this case and nothing else. ``set_as``: the person's entry in
-    ``GONGYUE_OFFICERS`` when it was read last.
+    ``GONGYUE_OFFICERS`` when it was read last. ``departures``: how often the person has left, which ends the authenticator app.
     """
 
     id: str
@@ -25,6 +25,7 @@ class Officer:
     roles: frozenset[Role] | None = frozenset()
     only_case: str | None = None
     set_as: str | None = None
+    departures: int = 0
     version: int = 0
 
     @property

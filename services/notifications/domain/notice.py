@@ -49,6 +49,10 @@ class MuteChannel(StrEnum):
     EMAIL = "email"
 
 
+ANY_ROLE = Role.PUBLIC
+"""The role of notices to all officers. No token has it, and the first releases can read it, unlike a new one."""
+
+
 class AudienceKind(StrEnum):
     """Who receives a notice: all members, the members of one sector, named members, or the officers with a role."""
 

@@ -5,8 +5,22 @@ from collections.abc import Collection, Sequence
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import Text, and_, any_, bindparam, cast, delete, exists, func, null, select, update
+from sqlalchemy import (
+    Text,
+    and_,
+    any_,
+    bindparam,
+    cast,
+    delete,
+    exists,
+    func,
+    null,
+    or_,
+    select,
+    update,
+)
 
+from services.notifications.domain.notice import ANY_ROLE
 from services.notifications.store.email_tables import officer_emails
 from services.notifications.store.tables import notice_readings, notices
 from shared.db.base import Instant
@@ -23,7 +37,10 @@ _END_ONE = delete(officer_emails).where(bindparam("digest", type_=Text) == _DIGE
 _HAS_UNREAD = (
     exists()
     .where(
-        cast(notices.c.role, Text) == any_(officer_emails.c.roles),
+        or_(
+            cast(notices.c.role, Text) == any_(officer_emails.c.roles),
+            and_(notices.c.role == ANY_ROLE, func.cardinality(officer_emails.c.roles) > 0),
+        ),
         ~exists()
         .where(
             notice_readings.c.notice_id == notices.c.id,

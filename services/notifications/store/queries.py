@@ -29,6 +29,7 @@ from services.notifications.domain.circular import Circular
 from services.notifications.domain.endpoint import MAILTO
 from services.notifications.domain.lifecycle import CircularStatus, DeliveryStatus, EndpointStatus
 from services.notifications.domain.notice import (
+    ANY_ROLE,
     CIRCULAR_ISSUED,
     MuteChannel,
 )
@@ -114,7 +115,7 @@ def _received_by_officers(columns: Iterable[ColumnElement[Any]]) -> Select[Any]:
 def reader(actor: Actor) -> dict[str, Any]:
     """The parameters of the inbox queries that say whose inbox it is."""
     if actor.roles:
-        return {"roles": sorted(actor.roles), "officer": digest_of(subject_of(actor))}
+        return {"roles": [ANY_ROLE, *sorted(actor.roles)], "officer": digest_of(subject_of(actor))}
     return {"member_id": member_of(actor), "subject": actor.subject}
 
 

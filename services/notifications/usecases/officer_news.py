@@ -1,7 +1,9 @@
 """All officers hear by e-mail when one comes, goes or is changed. The authority and operators have no inbox for a notice."""
 
+from services.notifications.domain.announcement import Announcement
 from services.notifications.store.officers import read_copies
 from services.notifications.usecases.letters import HOME, write_at_once
+from services.notifications.usecases.officer_emails import WITH_INBOX
 from services.notifications.wording.templates import OFFICER_CHANGED, email_parts
 from shared.contracts.membership_officers import OfficerChanged
 from shared.db.work import Work
@@ -33,3 +35,13 @@ async def write_of_officer(work: Work, event: OfficerChanged) -> None:
         texts = email_parts(OFFICER_CHANGED, work.zone, {**fields, "must_sign_in": must_sign_in})
         if is_mail_address(address):
             await write_at_once(work, f"ofc-{work.event_id}-{number}", address, texts, link)
+
+
+async def write_of_code(work: Work, officer_id: str, news: Announcement) -> None:
+    """Write at any hour to the officer in whose name somebody could sign in, and to those who have no inbox."""
+    texts = list(zip(news.title, news.body, strict=True))
+    for number, one in enumerate(await read_copies(work)):
+        has_no_inbox = one.roles and WITH_INBOX.isdisjoint(one.roles)
+        if (one.id == officer_id or has_no_inbox) and is_mail_address(one.account):
+            link = news.link if one.roles else HOME
+            await write_at_once(work, f"ofc-{work.event_id}-{number}", one.account, texts, link)

@@ -15,6 +15,7 @@ from services.notifications.domain.announcement import Announcement, Words
 from services.notifications.domain.event_types import OTHER_TYPES, EventType, type_of_notice
 from services.notifications.domain.message import VERIFICATION_REQUESTED
 from services.notifications.domain.notice import (
+    ANY_ROLE,
     CIRCULAR_ISSUED,
     EVERY_MEMBER,
     Audience,
@@ -226,12 +227,13 @@ def digest_of(event: Event) -> str:
 def audience_of(event: Any, to: str) -> Audience:
     """The audience in the field ``to`` of ``event``; all members if ``to`` is empty.
 
-    ``role secretary`` means the officers with this role. The field has a member id, a list of members, or a kind of audience, whose details are in ``sector`` and ``members``.
+    ``role secretary`` means the officers with this role, and ``role any`` all of them. The field has a member id, a list of members, or a kind of audience, whose details are in ``sector`` and ``members``.
     """
     if not to or to.startswith(TO_ADDRESS):
         return EVERY_MEMBER
     if to.startswith(TO_ROLE):
-        return Audience(AudienceKind.ROLE, role=Role(to.removeprefix(TO_ROLE)))
+        role = to.removeprefix(TO_ROLE)
+        return Audience(AudienceKind.ROLE, role=ANY_ROLE if role == "any" else Role(role))
     match getattr(event, to):
         case "all" | "sector" as kind:
             return Audience(AudienceKind(kind), event.sector)

@@ -29,8 +29,9 @@ TECHNICAL = {
     "from",
     "about",
     "about_id",
+    *("officer_id", "printed", "given", "new_phone"),
 }
-"""Parameters of lists that the pages do not offer."""
+"""Parameters of lists that the pages do not offer, and what only sign-in sends."""
 
 
 BY_MACHINES = (
@@ -43,6 +44,7 @@ BY_MACHINES = (
     "DELETE membership-agenda",
     "DELETE notifications-agenda",
     "POST documents",
+    "POST officers/self/codes",
     "POST inbox/unsubscriptions",
     "POST receivers/bounces",
     "POST /operations/{service}/poison-messages",
