@@ -13,7 +13,7 @@ import typer
 from deploy.small import backups, checks, mail, questions, releases, restoring, settings
 from deploy.small.officers import known
 from deploy.small.settings import SERVER, SUITE
-from deploy.small.system import RELEASE, Stop, alone, say, show
+from deploy.small.system import KEYS, RELEASE, SERVICE, Stop, alone, run, say, show
 
 app = typer.Typer(
     no_args_is_help=True,
@@ -148,6 +148,18 @@ def change(topic: Topic) -> None:
     say("已更改。", "It is changed.")
     if question in (questions.backups, questions.password):
         backup()
+
+
+@app.command()
+def new_phone(address: str) -> None:
+    """让丢了手机和备用码的官员重设验证器应用。 Let an officer who has lost phone and printed codes set up another app."""
+    command = (RELEASE / "gongyue", "new-phone", "--key-file", KEYS / "issuer.json", "--", address)
+    with alone():
+        run(*command, account=SERVICE, settings={})
+    say(
+        f"请让 {address} 立即登录并设置应用。在此之前，只凭邮件即可登录。",
+        f"Let {address} sign in now and set up an app. Until then, the e-mail is enough to sign in.",
+    )
 
 
 @app.command(hidden=True)
