@@ -51,9 +51,6 @@ class Offices:
             self._answers |= dict.fromkeys([address, *same], found)
             self._save()
 
-    def __contains__(self, address: object) -> bool:
-        return self.of(str(address)) is not None
-
     def of(self, address: str) -> Officer | None:
         """The officer who signs in with this address. None for all others."""
         officer = self._in_office(address)
@@ -74,6 +71,7 @@ class Offices:
             roles=frozenset(map(Role, found.get("roles") or ())),
             only_case=found.get("only_case"),
             set_as=found.get("set_as"),
+            departures=found.get("departures", 0),
         ).following(self._named)
         return officer if officer.is_in_office else None
 
