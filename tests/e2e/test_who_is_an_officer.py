@@ -2,7 +2,6 @@
 
 import asyncio
 import re
-import time
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
@@ -12,7 +11,6 @@ from typing import Any
 
 import httpx
 import pytest
-from pyotp import TOTP
 
 from deploy.archive import officers_of
 from deploy.embedded.caller import Caller, path_of
@@ -26,6 +24,7 @@ from tests.integration.deploy.test_sign_in_by_mail import NO_API, mail
 from tests.support.documented import document_of
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
+from tests.support.phone import Phone
 from tests.support.postgres import TestPostgres
 from tests.support.reader import Reader, page_of
 from tests.support.topologies import Suite
@@ -44,7 +43,7 @@ class Office:
     patch: pytest.MonkeyPatch
     mails: Mailbox
     keys: Path
-    apps: dict[str, TOTP] = field(default_factory=dict)
+    apps: dict[str, Phone] = field(default_factory=dict)
     embedded: EmbeddedSuite = field(init=False)
     suite: Suite = field(init=False)
 
@@ -75,12 +74,9 @@ class Office:
             code = next(subject[:9] for subject in subjects if subject[0].isdecimal())
             answer = await http.post(asked, data={"code": code})
             if 'name="number"' in answer.text:
-                ahead = 30 * (address in self.apps)
                 for secret in re.findall("<code>([A-Z2-7]{32})</code>", answer.text):
-                    self.apps[address] = TOTP(secret)
-                await http.post(
-                    asked, data={"number": self.apps[address].at(int(time.time()) + ahead)}
-                )
+                    self.apps[address] = Phone(secret)
+                await http.post(asked, data={"number": await self.apps[address].number()})
                 answer = await http.get(asked)
             if not answer.is_redirect:
                 return answer.text
@@ -150,7 +146,7 @@ async def appoint_by_two(office: Office) -> None:
     assert all(words in shown for words in ("任命He Ping", HE, "秘书、案件官员", "Li Min"))
     await li.api.post(f"/v1{waiting}/agreement", expect=403)
     await wang.api.post(f"/v1{waiting}/agreement")
-    await office.hears(HE, "set up your authenticator app")
+    await office.hears(HE, "set up an authenticator app")
     await office.hears(LI, HE, "secretary, case officer")
     assert (await office.signed_in(HE)).roles == {"secretary", "case_officer"}
     assert HE in office.apps
@@ -166,7 +162,9 @@ async def give_a_new_address(office: Office) -> Caller:
     await office.as_(WANG, Role.REGISTRAR).agree(waiting.json())
     await office.hears(HE, HE_NEW)
     assert "You sign in with another address" in str(await office.sign_in(HE))
+    office.apps[HE_NEW] = office.apps[HE]
     moved = await office.signed_in(HE_NEW)
+    assert office.apps[HE_NEW] is office.apps[HE], "the new mailbox alone sets up no app"
     assert (moved.sub, moved.roles) == (HE, {"secretary", "case_officer"})
     return Caller(office.suite.http, moved.token)
 

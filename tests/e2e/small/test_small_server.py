@@ -251,6 +251,8 @@ async def restore_the_lost_server(office: Office, sheet: str, register: tuple, a
     officer, _ = await office.sign_in(LI, app)
     assert [c["title"]["zh"] for c in await officer.pages("/v1/circulars")] == ["年度会议"]
     assert "一切正常" in await office.types("server check")
+    await office.run(f"sudo gongyue-server new-phone {LI}")
+    await office.sign_in(LI)
 
 
 async def come_from_containers(office: Office, folder: Path) -> None:
