@@ -82,7 +82,9 @@ async def test_later_two_registrars_without_an_interest_bring_it_back(suite: Sui
         ending = f"/endings/{period['ending_id']}"
         assert ending in await first.html(page)
         assert "Put a wrong ending right" in await first.text(ending)
-        said = await first.done(ending, f"POST {ending[1:]}/reversal", evidence="来函〔2026〕第 9 号")
+        said = await first.done(
+            ending, f"POST {ending[1:]}/reversal", evidence="来函〔2026〕第 9 号"
+        )
         assert "Next: Confirm" in said
         own = Reader(suite, f"dev:{story.units[0]}", Role.REGISTRAR)
         for registrar in (first, own):
