@@ -4,7 +4,7 @@ from datetime import date
 
 from services.amendments.domain.house_rules import changed_keys, changes_between, ends_rule_of_two
 from services.amendments.usecases.convention import rule_value
-from shared.contracts.second_officer import RuleOnArticle, RulesChanged
+from shared.contracts.amendments_pending import RuleOnArticle, RulesChanged
 from shared.db.pending import ask_second
 from shared.db.work import Work
 from shared.kernel.actor import Role

@@ -70,7 +70,7 @@ async def call_outsiders(work: Work) -> int:
             continue
         rounds = sum(entry.action is Action.RETURNING for entry in matter.entries)
         said = f"{matter.id} {named.account} {matter.status} {rounds} {step}"
-        occasion = f"turn_{sha256(said.encode()).hexdigest()[:32]}"
-        if not await is_told(work, occasion):
-            await work.announce(OutsiderAwaited(occasion=occasion, email=named.account))
+        turn_id = f"trn_{sha256(said.encode()).hexdigest()[:32]}"
+        if not await is_told(work, turn_id):
+            await work.announce(OutsiderAwaited(turn_id=turn_id, email=named.account))
     return 0

@@ -5,7 +5,7 @@ from services.membership.domain.mandate import MandateKind
 from services.membership.domain.member import Member
 from services.membership.domain.particulars import Particulars, in_effect
 from services.membership.store import members
-from shared.contracts.second_officer import ReturnRequested
+from shared.contracts.membership_pending import ReturnRequested
 from shared.db.pending import ask_second
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.work import Work

@@ -4,7 +4,7 @@ from services.membership.domain.member import Member
 from services.membership.domain.particulars import row_of
 from services.membership.domain.period import Ending
 from services.membership.store import waiting
-from shared.contracts.second_officer import Entered, EntryWaits
+from shared.contracts.membership_pending import Entered, EntryWaits
 from shared.db.work import Work
 from shared.kernel.actor import Subject
 from shared.kernel.ids import new_id

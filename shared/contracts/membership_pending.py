@@ -1,38 +1,20 @@
-"""What members and registrars hear of acts that need two officers."""
+"""The events of membership about acts that need two officers."""
 
-from datetime import date
 from typing import Literal
 
-from shared.contracts.amendments import ChangedRule
-from shared.contracts.base import Classification, Event
+from shared.contracts.base import Event
+from shared.contracts.pending import PendingActAdvanced
 
 Entered = Literal["correction", "revocation", "ending", "reversal", "claim_codes"]
 
 
-class RuleOnArticle(ChangedRule):
-    """A rule with its old and new value, and the article that it is based on."""
-
-    article: str
-
-
-class RulesChanged(
-    Event,
-    type="amendments.rules.changed.v1",
-    aggregate="rules",
-    about="change_id",
-    classification=Classification.PUBLIC,
+class MembershipActAdvanced(
+    PendingActAdvanced,
+    type="membership.pending_act.advanced.v1",
+    aggregate="pending_act",
+    about="act_id",
 ):
-    """The organ changes rules without a ballot: by an interpretation, or with a new import of the text.
-
-    ``ends_rule_of_two``: one officer is enough from ``effective_on`` on. Members hear of that also when it is ``entered``, and
-    ``effective_on`` is then the earliest day.
-    """
-
-    change_id: str
-    stage: Literal["entered", "decided"]
-    effective_on: date
-    changes: list[RuleOnArticle]
-    ends_rule_of_two: bool
+    """An act in the membership service waits for a second officer, or has stopped waiting."""
 
 
 class ReturnRequested(
