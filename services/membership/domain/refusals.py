@@ -37,13 +37,14 @@ def reopen(
     ``unit``: the legal entity in the register today. If it has joined and left meanwhile, the application is a return.
     """
     status = APPLICATION.after(application.status, ApplicationAction.REOPENING)
-    if unit is not None:
-        if unit.is_member:
-            raise AlreadyMember
-        application.kind, application.member_id = ApplicationKind.RETURN, unit.id
-        application.cancellation_deciders = unit.cancellation_deciders
+    if unit is not None and unit.is_member:
+        raise AlreadyMember
+    deciders = application.cancellation_deciders if unit is None else unit.cancellation_deciders
     for rule in HANDLING_RULES:
-        rule(application, by)
+        rule(replace(application, cancellation_deciders=deciders), by)
+    if unit is not None:
+        application.kind, application.member_id = ApplicationKind.RETURN, unit.id
+        application.cancellation_deciders = deciders
     _keep_refusal(application, by, now, because)
     application.status, application.missing = status, ()
     application.ground = application.reasons = None

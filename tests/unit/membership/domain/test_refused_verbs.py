@@ -19,6 +19,7 @@ from services.membership.domain.period import (
     AnnulmentOutcome,
     Ending,
 )
+from services.membership.domain.refusals import correct_refusal, reopen
 from shared.kernel.actor import Scope, Subject
 from shared.kernel.errors import Refusal
 from shared.kernel.lifecycle import NotAllowedNow
@@ -94,6 +95,12 @@ APPLICATION_VERBS: dict[ApplicationAction, ApplicationVerb] = {
     A.INSTRUMENT: lambda applied, by, data: applied.sign(by, data.draw(INSTANTS), "mem_1"),
     A.RETRACTION: lambda applied, by, data: applied.retract(by, NOW),
     A.CLOSING: lambda applied, by, data: applied.close_as_not_authorised(by, data.draw(TEXTS), NOW),
+    A.CORRECTION: lambda applied, by, data: correct_refusal(
+        applied, by, data.draw(GROUNDS), data.draw(TEXTS), NOW
+    ),
+    A.REOPENING: lambda applied, by, data: reopen(
+        applied, by, "a slip", data.draw(st.none() | MEMBERS.map(lambda state: state())), TODAY, NOW
+    ),
 }
 
 
