@@ -1,14 +1,20 @@
-"""The place outside the server that keeps the backups: a folder on an SFTP server."""
+"""The place outside the server that keeps the backups: a folder on an SFTP server.
+
+``asyncssh`` is imported where it is used, because importing it starts a process that looks for a library.
+"""
+
+from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import asdict, dataclass, field, fields
 from pathlib import Path
-from typing import Self, TypeVar
-
-import asyncssh
+from typing import TYPE_CHECKING, Self, TypeVar
 
 from deploy.small.system import Stop
+
+if TYPE_CHECKING:
+    import asyncssh
 
 SECONDS = 30
 Result = TypeVar("Result")
@@ -46,6 +52,7 @@ class Place:
 
     def put(self, file: Path) -> None:
         """Send a file. It gets its name when it is complete."""
+        import asyncssh
 
         async def sending(sftp: asyncssh.SFTPClient) -> None:
             draft = f"{file.name}.part"
@@ -71,6 +78,8 @@ class Place:
         self._doing(deleting)
 
     def _doing(self, job: Callable[[asyncssh.SFTPClient], Awaitable[Result]]) -> Result:
+        import asyncssh
+
         async def connected() -> Result:
             async with (
                 asyncssh.connect(
@@ -104,6 +113,7 @@ class Place:
 
 def key_of(host: str, port: int) -> tuple[str, str]:
     """The public key of an SFTP server, and its fingerprint. Raises Stop."""
+    import asyncssh
 
     async def asking() -> asyncssh.SSHKey | None:
         async with asyncio.timeout(SECONDS):
