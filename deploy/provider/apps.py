@@ -21,6 +21,9 @@ log = get_logger(__name__)
 APPS = "officers"
 """A folder beside the issuer's key, with a file for each officer who has an app. Without it, the officer gets a new secret."""
 
+ENDED = "ended-apps"
+"""A folder beside it, with an empty file for each app that the operator has ended, until all officers have heard of the next one."""
+
 PRINTED = 10
 CODE_DIGITS = 12
 """More than a code by e-mail has, because ten are valid at a time, and for years."""
@@ -117,6 +120,11 @@ class Apps:
         self.keep(holder, app.with_given(self._digest(app, code), self.clock()))
         return code
 
+    def mark_of(self, holder: Holder) -> Path | None:
+        """The officer's file in ``ENDED``, if there is one."""
+        file = self._file(holder)
+        return _mark(file) if file and _mark(file).exists() else None
+
     def _digest(self, app: App, typed: str) -> str:
         return self._signer.secret(f"code {digits_in(typed)} of the app {app.salt}").hex()
 
@@ -141,6 +149,17 @@ def files_in(folder: Path) -> dict[str, Path]:
         with suppress(ValidationError):
             files.setdefault(_APP.validate_json(file.read_bytes()).account or file.name, file)
     return files
+
+
+def end_app(file: Path) -> None:
+    """End the app in one of ``files_in``, so that the officer sets up another."""
+    _mark(file).parent.mkdir(mode=0o700, exist_ok=True)
+    _mark(file).touch()
+    file.unlink()
+
+
+def _mark(file: Path) -> Path:
+    return file.parent.with_name(ENDED) / file.name
 
 
 def _drawn() -> str:

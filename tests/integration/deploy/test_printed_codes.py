@@ -7,7 +7,9 @@ from pathlib import Path
 
 import httpx
 import pytest
+from typer.testing import CliRunner
 
+from deploy.cli import app
 from deploy.provider.by_mail import create_provider
 from deploy.provider.codes import MAILS_FROM_ONE_PLACE, TRIES
 from tests.integration.deploy.test_second_factor import (
@@ -97,6 +99,19 @@ async def test_a_new_phone_counts_only_when_all_can_hear_of_it(office: Office) -
     office.is_full = False
     assert await browser.roles(await browser.type_number(phone.now())) == ["secretary"]
     assert (await old.roles(await old.send("GET")), office.told[1:]) == (None, ["new_phone"])
+
+
+async def test_all_hear_once_of_the_phone_after_the_command_of_the_operator(office: Office) -> None:
+    await set_up(office)
+    CliRunner().invoke(app, ["new-phone", "--key-file", str(office.key_file), LI])
+    office.is_full = True
+    _, phone, now = await set_up(office)
+    assert office.told == []
+    office.is_full = False
+    browser = office.browser()
+    await browser.type_code()
+    assert await browser.roles(await browser.type_number(phone.at(now + 30))) == ["secretary"]
+    assert (office.told, list(office.key_file.parent.glob("ended-apps/*"))) == (["new_phone"], [])
 
 
 async def test_two_printed_codes_are_not_enough(office: Office) -> None:
