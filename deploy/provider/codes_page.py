@@ -95,7 +95,7 @@ class CodesPage:
         app = self._apps.find(holder_of(own))
         if app is None or not has_numbers:
             return draw("codes", 200, left=None)
-        others = [o for o in everybody if o["status"] == "in_office" and o["id"] != own["id"]]
+        others = [o for o in everybody if o["status"] != "left" and o["id"] != own["id"]]
         show = partial(draw, "codes", others=others, chosen=chosen, left=len(app.printed))
         if request.method != "POST":
             return show(200)

@@ -237,3 +237,19 @@ async def test_a_single_officer_goes_on_at_once_without_members_and_slowly_with_
         await li.agree(waiting)
         assert (await office.signed_in(WANG)).roles == {"registrar"}
         assert (await office.signed_in(HE_NEW)).sub == LI
+
+
+async def test_one_of_two_officers_cannot_send_the_other_to_another_mailbox(office: Office) -> None:
+    async with office.running(FIRST):
+        li, wang = office.as_(LI, Role.SECRETARY), office.as_(WANG, Role.REGISTRAR)
+        entry = path_of(await office.entry_of(WANG))
+        await office.import_members()
+        moving = (await li.ask("PATCH", entry, {"account": XU}, headers=LATEST, expect=202)).json()
+        assert moving["alone_from"] is None
+        assert (await wang.get(path_of(moving)))["allowed_actions"] == ["agreement", "declining"]
+        assert (await li.post(f"{entry}/dismissal", expect=202))["alone_from"]
+        counsel = {"name": "何", "account": HE, "only_case": f"cas_{'0' * 32}"}
+        await wang.agree(await li.post("/v1/officers", counsel, 202))
+        assert "named for one case" in await Reader(office.suite, LI, Role.SECRETARY).text(
+            "/officers"
+        )
