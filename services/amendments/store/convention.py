@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import date
+from datetime import date, datetime
 from typing import Any
 
 from sqlalchemy import Date, Integer, Row, bindparam, case, func, select, update
@@ -125,6 +125,15 @@ async def get_base(reading: Reading) -> Base:
     """The latest version and the newest rulebook, on which a proposal must be based. Raises ConventionNotImported."""
     latest = await get_latest_version(reading)
     return Base(latest.number, latest.text, await newest_rulebook(reading))
+
+
+async def rulebooks_after(reading: Reading, version: int) -> list[tuple[Rulebook, datetime]]:
+    """The later versions of the rulebook, each with the moment from which it applies, the newest first."""
+    rows = await reading.rows(
+        "SELECT version, in_force_at FROM rulebooks WHERE version > :version ORDER BY version DESC",
+        version=version,
+    )
+    return [(await get_rulebook(reading, row.version), row.in_force_at) for row in rows]
 
 
 async def get_rulebook(reading: Reading, version: int) -> Rulebook:

@@ -1,16 +1,25 @@
 """Rules that the organ changes without a ballot. A second officer agrees, and all members hear the old and the new values."""
 
 from datetime import date
+from itertools import takewhile
 
-from services.amendments.domain.house_rules import changed_keys, changes_between, ends_rule_of_two
-from services.amendments.usecases.convention import rule_value
+from services.amendments.domain.house_rules import (
+    changed_keys,
+    changes_between,
+    ends_rule_of_two,
+    with_rule_of_two,
+)
+from services.amendments.store import convention
+from services.amendments.usecases.convention import publish_rulebook, rule_value
 from shared.contracts.amendments_pending import RuleOnArticle, RulesChanged
 from shared.db.pending import ask_second
+from shared.db.rulebooks import rulebook_in_force
 from shared.db.work import Work
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from shared.kernel.pending import Change, Question
 from shared.kernel.rulebook import Rulebook
+from shared.kernel.terms import civil_day
 from shared.kernel.text import Text
 
 
@@ -36,6 +45,20 @@ async def tell_of_rules(work: Work, before: Rulebook, after: Rulebook, on: date)
     """Give all members a notice if rules have other values from the day ``on``."""
     if changed_keys(before, after):
         await work.announce(_news(before, after, on))
+
+
+async def publish_amended_rules(work: Work, rulebook: Rulebook, on: date) -> None:
+    """Publish the rules of an amendment. A version contains all before it, but an announced end of the rule of two keeps its day."""
+    in_force = await rulebook_in_force(work)
+    later = await convention.rulebooks_after(work, in_force.version)
+    announced = takewhile(lambda one: ends_rule_of_two(in_force, one[0]), later)
+    ends_on = min((civil_day(at, work.zone) for _, at in announced), default=on)
+    if ends_on <= on or rulebook.has_four_eyes:
+        await publish_rulebook(work, rulebook, on)
+        return
+    await publish_rulebook(work, with_rule_of_two(rulebook), on)
+    last = Rulebook(rulebook.version + 1, tuple(rulebook.entries.values()), rulebook.sectors)
+    await publish_rulebook(work, last, ends_on)
 
 
 def _news(before: Rulebook, after: Rulebook, on: date) -> RulesChanged:

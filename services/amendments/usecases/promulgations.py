@@ -7,7 +7,8 @@ from services.amendments.domain.lifecycle import PROPOSAL, ProposalAction
 from services.amendments.domain.proposal import Proposal
 from services.amendments.domain.version import Version, check_in_force_on
 from services.amendments.store import convention, proposals
-from services.amendments.usecases.convention import publish_rulebook, publish_version
+from services.amendments.usecases.convention import publish_version
+from services.amendments.usecases.house_rules import publish_amended_rules
 from services.amendments.usecases.proposals import end_proposal, is_overtaken
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.work import Work
@@ -44,7 +45,7 @@ async def promulgate(
     base = await convention.get_base(work)
     text, rulebook = base.with_changes(base.numbered(proposal.draft))
     if rulebook is not base.rulebook:
-        await publish_rulebook(work, rulebook, day)
+        await publish_amended_rules(work, rulebook, day)
     entries = rulebook.entries
     changed_rules = [key for key in entries if entries[key] != base.rulebook.entries.get(key)]
     version = Version(

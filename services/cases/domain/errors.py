@@ -42,6 +42,13 @@ class OutsidersOnlyJudge(Forbidden):
     title = Text("外部人员不能调查", "People from outside do not investigate")
 
 
+class RepresentsUnit(Forbidden):
+    """You hold a mandate of a unit in this matter, or held one since it was opened. Somebody else must take it on (Art. 21, 22)."""
+
+    zh = "您持有本事项所涉单位的授权，或在本事项开始后曾经持有，须由他人办理（第二十一条、第二十二条）。"
+    title = Text("您是有关单位的代表", "You represent a unit in this matter")
+
+
 class CrossReport(Forbidden):
     """You handle an open case between the same two units with the roles reversed. Another officer must take this case."""
 

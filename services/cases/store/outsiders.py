@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from typing import Any
 
-from sqlalchemy import ColumnElement, literal_column
+from sqlalchemy import ColumnElement, literal_column, text
 
 from services.cases.domain.lifecycle import ENDED, HANDLERS, NEEDED_IN, OVER, TAKES_PART
 from shared.db.work import Reading
@@ -14,15 +14,20 @@ def _listed(names: frozenset[Any]) -> str:
     return ", ".join(f"'{name}'" for name in sorted(names))
 
 
+def _has_represented(person: str) -> str:
+    """SQL: ``person``, a row with ``subject`` and ``account``, has held a mandate of a unit of the matter since it was opened."""
+    return f"""EXISTS (
+        SELECT FROM roster_mandates AS m
+        WHERE m.member_id = ANY (matters.units)
+          AND m.subject IN ({person}.subject, split_part({person}.subject, ' ', 1) || ' ' || {person}.account)
+          AND coalesce(least(m.valid_until, m.removed_at), 'infinity') > matters.created_at
+    )"""  # only the name of a table
+
+
 _ADMITTED = f"""ARRAY(
     SELECT named.subject FROM officers AS named
     WHERE named.only_case = matters.id AND matters.status NOT IN ({_listed(ENDED)})
-      AND NOT EXISTS (
-        SELECT FROM roster_mandates AS m
-        WHERE m.member_id = ANY (matters.units)
-          AND m.subject IN (named.subject, split_part(named.subject, ' ', 1) || ' ' || named.account)
-          AND coalesce(least(m.valid_until, m.removed_at), 'infinity') > matters.created_at
-      )
+      AND NOT {_has_represented("named")}
       AND NOT EXISTS (
         SELECT FROM matters AS f JOIN participants AS p ON p.matter_id = f.id
         WHERE f.file_id = matters.file_id AND p.holder = named.subject AND p.capacity IN ('reporter', 'informant')
@@ -55,6 +60,7 @@ LACKING: ColumnElement[Any] = literal_column(
       AND NOT EXISTS (
         SELECT FROM officers AS o
         WHERE ('case_officer' = ANY (o.roles) OR needed <> 'investigator' AND o.subject = ANY ({_ADMITTED}))
+          AND NOT {_has_represented("o")}
           AND NOT EXISTS (
             SELECT FROM participants AS p
             WHERE p.matter_id = matters.id AND p.holder = o.subject AND p.capacity <> needed
@@ -73,6 +79,20 @@ LACKING: ColumnElement[Any] = literal_column(
     )"""  # noqa: S608  # only names of statuses, capacities and actions
 )
 """SQL: the capacity that a case needs now, if no officer may take it. Null also if the suite does not know who the officers are."""
+
+
+_REPRESENTS = text(
+    f"""
+    SELECT {_has_represented("person")}
+    FROM matters, (SELECT subject, account FROM (SELECT CAST(:subject AS text)) AS asked (subject) LEFT JOIN officers USING (subject)) AS person
+    WHERE matters.id = :matter_id
+    """  # noqa: S608  # only the name of a table
+)
+
+
+async def has_represented(reading: Reading, subject: Subject, matter_id: str) -> bool:
+    """True if a person has held a mandate of a unit of the matter since it was opened."""
+    return bool(await reading.value(_REPRESENTS, subject=str(subject), matter_id=matter_id))
 
 
 async def named_for_judging(reading: Reading) -> Sequence[Any]:

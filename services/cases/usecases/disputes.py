@@ -23,7 +23,7 @@ from services.cases.usecases.docket import (
     leave,
     open_matter,
 )
-from services.cases.usecases.recusals import separate_sides
+from services.cases.usecases.recusals import check_represents_none, separate_sides
 from shared.db.work import Work
 from shared.kernel.actor import Actor, member_of, subject_of
 from shared.kernel.errors import NotFound
@@ -91,6 +91,7 @@ async def take_mediation(
     Other mediators can then no longer see the dispute.
     """
     matter = await enter(work, dispute_id, Action.ASSIGNMENT, actor, content)
+    await check_represents_none(work, subject_of(actor), dispute_id)
     matter = await join(work, matter, str(subject_of(actor)), Capacity.MEDIATOR)
     await delete_participant(work, dispute_id, POOL)
     await separate_sides(work, subject_of(actor), DISPUTE, matter.holders_of(Capacity.PARTY))

@@ -116,6 +116,17 @@ async def reverse_ending(ending_id: EndingId, body: ReverseEnding, desk: Current
     return await read_ending(ending_id, desk)
 
 
+@router.delete(
+    "/{ending_id}/reversal",
+    dependencies=[Depends(REGISTRAR)],
+    summary="Take back or decline a reversal that waits",
+)
+async def retract_reversal(ending_id: EndingId, desk: CurrentDesk) -> EndingOut:
+    """The ending stands. Any registrar can do this, and the reversal can be entered again."""
+    await usecases.retract_reversal(desk.work, ending_id)
+    return await read_ending(ending_id, desk)
+
+
 @of_members.post(
     "/{member_id}/withdrawal",
     dependencies=[Depends(FORMER_OR_OWN_REPRESENTATIVE)],

@@ -142,6 +142,15 @@ def reverse(
     return () if has_four_eyes else undo(unit, ended, at)
 
 
+def take_back_reversal(unit: Member, ending_id: str) -> None:
+    """Let an ending stand whose reversal waits. Raises NothingToConfirm."""
+    ended = unit.periods[-1].ended
+    if ended is None or ended.id != ending_id or ended.reversal is None:
+        raise NothingToConfirm
+    unit.periods[-1].ended = replace(ended, reversal=None)
+    unit.version += 1
+
+
 def actions_on(
     ending: AnnouncedEnding,
     status: EndingStatus,
@@ -165,4 +174,5 @@ def actions_on(
     else:
         return [], {}
     withheld = withheld_from_author("confirmation", entered_by, by, has_four_eyes=has_four_eyes)
-    return [] if withheld else ["confirmation"], withheld
+    allowed = [] if withheld else ["confirmation"]
+    return allowed + (["reversal-retraction"] if ending.reversal else []), withheld

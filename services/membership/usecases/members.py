@@ -27,7 +27,7 @@ from services.membership.usecases.member_news import (
 )
 from services.membership.usecases.namesakes import namesakes_of
 from services.membership.usecases.register import LockedRegister, lock_register
-from services.membership.usecases.returning import news_of_return
+from services.membership.usecases.returning import apply_for_return, news_of_return
 from shared.contracts.membership import RecordChange
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.work import Work
@@ -137,7 +137,8 @@ async def enter_founding_unit(
 ) -> None:
     """Make an initiating unit a member without an application (Art. 26). Changes nothing if it is a member.
 
-    One secretary names these units and their representatives. So a unit that had left must apply, if a return needs two officers.
+    One secretary names these units and their representatives. So if a return needs two officers, the signature of a unit that had
+    left counts as its application.
     """
     register = await lock_register(work)
     checked = checked_identifier(identifier)
@@ -146,6 +147,7 @@ async def enter_founding_unit(
         return
     if member.periods:
         if (await rulebook_in_force(work)).has_four_eyes:
+            await apply_for_return(work, member, particulars, legal_representative)
             return
         await work.announce(news_of_return(member, particulars, is_decided=True))
     happened = (

@@ -4,12 +4,13 @@ from services.membership.domain.application import Application
 from services.membership.domain.mandate import MandateKind
 from services.membership.domain.member import Member
 from services.membership.domain.particulars import Particulars, in_effect
-from services.membership.store import members
+from services.membership.store import applications, members
+from services.membership.usecases.application_news import tell_registrars
 from shared.contracts.membership_pending import ReturnRequested
 from shared.db.pending import ask_second
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.work import Work
-from shared.kernel.actor import Role
+from shared.kernel.actor import Role, Subject
 from shared.kernel.ids import new_id
 from shared.kernel.pending import Change, Question
 from shared.kernel.text import Text
@@ -38,6 +39,24 @@ async def ask_about_return(work: Work, application: Application) -> None:
     news = news_of_return(former, becomes, is_decided=is_decided)
     if second := await ask_second(work, question, news):
         application.handlers |= {second}
+
+
+async def apply_for_return(work: Work, former: Member, becomes: Particulars, by: Subject) -> None:
+    """Submit an application for a unit that had left, and for which ``by`` has signed the convention. The registrars hear of it."""
+    application = Application.submit(
+        new_id("app"),
+        applicant=by,
+        identifier=former.identifier,
+        particulars=becomes,
+        legal_representative_subject=by,
+        accepts_rules=True,
+        former=former,
+        rulebook=await rulebook_in_force(work),
+        now=work.now,
+        zone=work.zone,
+    )
+    await applications.save_application(work, application)
+    await tell_registrars(work, application, "submitted")
 
 
 def news_of_return(former: Member, becomes: Particulars, *, is_decided: bool) -> ReturnRequested:

@@ -327,7 +327,10 @@ class Circular:
         """Erase its text. Nobody is reminded of it, and it is not issued by itself."""
         if self.status is CircularStatus.SCHEDULED:
             self.unschedule(now, refused=ContentBlocked.code)
-        self.content, self.remind_on = replace(self.content, body=instead_of_text(reasons)), None
+        # Once it is issued, what a correction says of the mistake is a part of its text.
+        mistake = None if self.issued_at else self.content.mistake
+        self.content = replace(self.content, body=instead_of_text(reasons), mistake=mistake)
+        self.remind_on = None
         self._change(self.status, now)
 
     def note_block(self, block: Block) -> None:

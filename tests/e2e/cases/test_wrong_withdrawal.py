@@ -82,6 +82,12 @@ async def test_later_two_registrars_without_an_interest_bring_it_back(suite: Sui
         ending = f"/endings/{period['ending_id']}"
         assert ending in await first.html(page)
         assert "Put a wrong ending right" in await first.text(ending)
+        await first.api.post(f"/v1{ending}/reversal", {"evidence": "另一单位的来函"})
+        assert "Let the ending stand" in await second.text(ending)
+        await second.done(ending, f"DELETE {ending[1:]}/reversal")
+        assert ending not in await second.html("/")
+        await second.api.post(f"/v1{ending}/confirmation", expect=409)
+        await second.api.ask("DELETE", f"/v1{ending}/reversal", expect=409)
         said = await first.done(
             ending, f"POST {ending[1:]}/reversal", evidence="来函〔2026〕第 9 号"
         )

@@ -107,6 +107,25 @@ async def test_who_has_represented_a_unit_of_the_case_sees_nothing_of_it(
     assert not await sees(office.app.as_("of another unit", member=office.units[0]), case.path)
 
 
+async def test_no_officer_or_mediator_takes_on_a_matter_of_a_unit_that_they_represent(
+    office: CaseOffice,
+) -> None:
+    case = await Case.opened(office)
+    dispute = await office.unit(0).post("/v1/disputes", {**SAID, "parties": [office.units[1]]}, 201)
+    path = f"/v1/disputes/{dispute['id']}"
+    for place in (0, 1):
+        await office.unit(place).post(f"{path}/mediation-consent")
+    for unit, sub in ((C, "officer 7"), (1, "voter")):
+        office.register.appoint(office.units[unit], Subject(ISSUER, sub), Scope.VOTE)
+    await office.tell()
+    refusals = (
+        await case.do(office.officer(7), "assignment", as_a("investigator"), 403),
+        await office.app.as_("voter", Role.MEDIATOR).post(f"{path}/assignment", NO_CONFLICT, 403),
+    )
+    assert [one["code"] for one in refusals] == ["represents_unit"] * 2
+    await office.app.as_("neutral", Role.MEDIATOR).post(f"{path}/assignment", NO_CONFLICT)
+
+
 async def test_a_case_goes_back_to_all_with_its_last_day_when_its_officer_leaves(
     office: CaseOffice,
 ) -> None:
