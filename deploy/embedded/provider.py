@@ -1,6 +1,6 @@
 """An OpenID Connect provider for demonstrations: a visitor picks the person to sign in as. Never for production."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from html import escape
 from urllib.parse import urlencode
 
@@ -33,11 +33,21 @@ PEOPLE: Sequence[tuple[str, str, str]] = (
 
 
 class DemonstrationProvider(Provider):
-    """The provider of a demonstration. ``http`` reaches the API, to find the members."""
+    """The provider of a demonstration. ``http`` reaches the API, to find the members.
 
-    def __init__(self, issuer: DevelopmentIssuer, url: str, http: httpx.AsyncClient) -> None:
+    ``example``: the ids of an example association. Its members keep their hints, whoever leaves the register.
+    """
+
+    def __init__(
+        self,
+        issuer: DevelopmentIssuer,
+        url: str,
+        http: httpx.AsyncClient,
+        example: Mapping[str, str],
+    ) -> None:
         super().__init__(issuer, url)
         self._http = http
+        self._example = example
 
     async def recognise(self, request: Request, _known: str) -> str | Response:
         """The person in ``login_hint``. Without it, ask who signs in."""
@@ -57,6 +67,8 @@ class DemonstrationProvider(Provider):
         if role in TOKEN_ROLES:
             return self._signer.token(sub=f"dev:{person}", roles=[Role(role)])
         if person.startswith(MEMBER_HINT):
+            if person in self._example:
+                return self._signer.token(sub=f"dev:{self._example[person]}")
             place = ord(person.removeprefix(MEMBER_HINT)[:1] or "a") - ord("a")
             found = (await self._http.get("/v1/members", params={"limit": 26})).json()["items"]
             if 0 <= place < len(found):
