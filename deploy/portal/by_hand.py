@@ -6,6 +6,7 @@ from typing import Any
 
 from starlette.datastructures import FormData
 
+from deploy.portal.house_rules import SHORT_FORM, text_of_change
 from deploy.portal.pages import BY_HAND
 from shared.kernel.mail import is_mail_address
 
@@ -26,6 +27,8 @@ def completed(call: str, form: FormData) -> FormData:
     elif template == "forms/circular":
         dropped = {f"audience.{kind}" for kind in AUDIENCES if kind != form.get("audience.kind")}
         dropped |= set() if form.get("acknowledgement_required") else {"acknowledge_by"}
+    elif call == "POST interpretations" and SHORT_FORM in form:
+        added = text_of_change(form)
     dropped |= added.keys()
     return FormData([*(one for one in form.multi_items() if one[0] not in dropped), *added.items()])
 

@@ -16,6 +16,7 @@ KEPT_BY = {
 
 async def read_waiting(api: Api, here: str) -> list[Any]:
     """The acts that wait and concern the page ``here``. Without this line, people enter things twice."""
+    here = "interpretations" if here == "rulebook" else here  # they change the house rules
     service = KEPT_BY.get(here.partition("/")[0])
     if service is None:
         return []

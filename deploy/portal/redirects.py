@@ -17,7 +17,6 @@ from deploy.portal.words import LANGUAGES
 
 ELSEWHERE = {
     "/convention/translations": "/convention",
-    "/rulebook": "/convention",
     "/cases-agenda": "/agenda",
     "/notifications-agenda": "/agenda",
 }

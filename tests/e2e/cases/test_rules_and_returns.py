@@ -92,7 +92,7 @@ async def test_the_rule_of_two_ends_in_public_after_ten_days_that_nothing_cuts_s
 
         await secretary.post("/v1/interpretations", officers_needed(2), expect=201)
         *_, restored = await heard(story.unit(A), "amendments.rules.", 4)
-        assert "“at least 1/2” becomes “at least 2/2”" in restored
+        assert "“no” becomes “yes”" in restored
 
 
 async def test_nobody_brings_back_a_unit_alone_or_for_themselves(suite: Suite) -> None:

@@ -50,9 +50,9 @@ async def test_a_unit_takes_its_withdrawal_back_on_the_same_day_and_votes(suite:
         await eventually(cannot_vote)
         told = await notice(story, "legal_representative_acted")
         assert "by midnight" in told["body"]["en"]
-        assert "You can take that back until midnight" in await unit.text("/")
-        assert "Stay in the convention" in await unit.text(page)
-        assert "Stay in the convention" not in await Reader.of_unit(suite, story.units[1]).text(
+        assert "You can take back the withdrawal until midnight" in await unit.text("/")
+        assert "Take back the withdrawal" in await unit.text(page)
+        assert "Take back the withdrawal" not in await Reader.of_unit(suite, story.units[1]).text(
             page
         )
         await unit.done(page, f"DELETE {page[1:]}/withdrawal")
@@ -62,6 +62,8 @@ async def test_a_unit_takes_its_withdrawal_back_on_the_same_day_and_votes(suite:
         await eventually(can_vote)
         told = await notice(story, "ending_notified")
         assert "never left" in told["body"]["en"]
+        assert told["title"]["zh"].endswith("：收回退出声明")
+        assert told["body"]["zh"].startswith("退出声明已收回。")
         assert (await unit.api.get(told["link"][told["link"].index("/v1/") :]))[
             "outcome"
         ] == "annulled"
@@ -76,7 +78,7 @@ async def test_later_two_registrars_without_an_interest_bring_it_back(suite: Sui
         first, second = (Reader(suite, sub, Role.REGISTRAR) for sub in ("first", "second"))
         await unit.api.post(f"/v1{page}/withdrawal", {})
         await story.days(32)
-        assert "Stay in the convention" not in await unit.text(page)
+        assert "Take back the withdrawal" not in await unit.text(page)
         await unit.api.ask("DELETE", f"/v1{page}/withdrawal", expect=409)
         (period,) = (await first.api.get(f"/v1{page}"))["details"]["periods"]
         ending = f"/endings/{period['ending_id']}"

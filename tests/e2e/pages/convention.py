@@ -132,8 +132,10 @@ async def change_a_house_rule(they: Visitor) -> None:
     await they.do("Issue an interpretation", {**said, **rule})
     await they.sees("35 days")
     await agree_as(they, "registrar")
-    await they.open("/rulebook")
+    await they.open("/convention")
     await they.sees("三十五日。")
+    await they.open("/rulebook")
+    await they.sees("Answer to the inspection: 35 days")
 
 
 async def explain_the_convention(they: Visitor) -> None:

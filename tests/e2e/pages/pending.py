@@ -6,10 +6,7 @@ from tests.e2e.pages.visitor import Visitor
 from tests.support.reader import Reader, page_of
 
 A_HOUSE_RULE = {
-    "provision_id": "Article 19",
-    "text.zh": "四十日。",
     "reasons.zh": "原期限过短。",
-    "rule_changes.0.key": "Answer to the inspection",
     "rule_changes.0.value.days": "40",
 }
 
@@ -18,8 +15,8 @@ async def find_no_second_officer(they: Visitor) -> None:
     """The secretary enters an act and takes it back. The second time, the registrar finds it on the home page and declines."""
 
     async def change_a_rule() -> None:
-        await they.open("/interpretations")
-        await they.do("Issue an interpretation", A_HOUSE_RULE)
+        await they.open("/rulebook?rule=inspection.answer_term")
+        await they.do("Change the rule", A_HOUSE_RULE)
 
     async def name_a_lawyer() -> None:
         lawyer = {"name": "王律师", "account": "dev:lawyer-2", "only_case": new_id("cas")}

@@ -28,7 +28,6 @@ TECHNICAL = {
     "by_day",
     "from",
     "about",
-    "about_id",
     *("officer_id", "printed", "given", "new_phone"),
 }
 """Parameters of lists that the pages do not offer, and what only sign-in sends."""

@@ -40,7 +40,7 @@ ACT = PendingAct(
     [
         (officer("other"), ["mem_2"], DECIDE, None),
         (officer("other", Role.AUTHORITY), [], DECIDE, None),
-        (officer("author"), [], ["retraction"], "second_officer_needed"),
+        (officer("author"), [], ["retraction"], "entered_by_you"),
         (officer("other", Role.SECRETARY), [], [], "second_officer_needed"),
         (officer("party"), [], [], "officer_is_concerned"),
         (officer("other"), ["mem_1"], [], "officer_is_concerned"),
