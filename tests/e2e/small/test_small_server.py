@@ -111,7 +111,6 @@ async def install_with_mistakes(office: Office) -> None:
 
 async def kill_during_an_import(office: Office, officer: Caller) -> None:
     rows = invented_member_list(MEMBERS)
-    job = await officer.post("/v1/imports", content=rows, headers=CSV, expect=202)
 
     async def written() -> int:
         return (await state_of(office))[0]
@@ -120,8 +119,10 @@ async def kill_during_an_import(office: Office, officer: Caller) -> None:
         return (await officer.get(f"/v1/imports/{job['id']}"))["status"] == "done"
 
     # The process stands still until it is killed, so the import cannot end meanwhile.
-    stop = "pid=$(systemctl show --value --property MainPID gongyue); read _; sudo kill -STOP $pid"
-    with office.server.start(stop) as stopping:
+    pid = (await office.run("systemctl show --value --property MainPID gongyue")).strip()
+    with office.server.start(f"sudo sh -c 'echo ready; read _; kill -STOP {pid}'") as stopping:
+        await asyncio.to_thread(stopping.stdout.readline)
+        job = await officer.post("/v1/imports", content=rows, headers=CSV, expect=202)
         await eventually(written)
         await asyncio.to_thread(stopping.communicate, "\n")
     count = "sudo -u postgres -i psql -At gongyue_membership -c 'SELECT count(*) FROM members'"

@@ -206,7 +206,7 @@ class BareServer:
             )
         self._started.append(nspawn)
         deadline = time.monotonic() + BOOT_SECONDS
-        ask = "systemctl is-system-running --wait"
+        ask = "systemctl is-system-running"  # with --wait, it can miss the end of the boot and hang
         while self.run(ask, check=False).stdout.strip() not in ("running", "degraded"):
             assert nspawn.poll() is None, console.read_text()
             assert time.monotonic() < deadline, console.read_text()
