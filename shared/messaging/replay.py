@@ -23,7 +23,7 @@ GAP = timedelta(seconds=60)
 """How long to wait for a missing event before requesting it, and for a response before requesting it again."""
 
 _AGAIN = text(
-    """
+    f"""
     INSERT INTO outgoing_replays (asker, event_id, type, body)
     SELECT :asker, event_id, type,
            (CAST(body AS jsonb) || jsonb_build_object('follows', lpad(CAST(follows AS text), 12, '0')))
@@ -33,12 +33,12 @@ _AGAIN = text(
           WHERE (CAST(:missing AS text) IS NULL AND is_retained)
              OR (aggregate_id = :missing AND sequence > :before)) AS kept
     WHERE CAST(:register_from AS integer) IS NULL
-       OR coalesce(CAST(CAST(body AS jsonb) -> 'data' ->> 'register_version' AS integer), 1)
-          >= :register_from
+       OR CAST(CAST(body AS jsonb) -> 'data' ->> 'register_version' AS integer) >= :register_from
+       OR (:register_from = 1 AND type = 'membership.officer.changed.v1')
     ORDER BY position
     """
 )
-"""Who asks for the register from its first version also gets the other retained events: those about officers."""
+"""Who asks for the register from its first version also gets the events about officers."""
 
 _GAPS = text(
     f"""
