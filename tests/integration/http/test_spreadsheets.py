@@ -16,6 +16,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="session")
 
 ALWAYS_WHOLE = {
     "list_application_documents",
+    "list_officer_names",
     "list_own_votes",
     "list_circular_documents",
     "list_events",

@@ -100,7 +100,7 @@ async def test_a_notice_shows_its_circular_and_the_register_version(office: Offi
     (item,) = await office.inbox(unit)
     notice = await office.as_member(unit).get(f"/v1/inbox/{item['id']}")
     assert notice["body"] == {"zh": "请执行。", "en": "Please comply.", "authoritative": "zh"}
-    assert {k: v for k, v in notice.items() if k != "body"} == item
+    assert notice == {**item, "body": notice["body"], "blocked": [], "corrected_by": None}
     assert (item["kind"], item["number"]) == (
         "notifications.circular.issued.v1",
         circular["number"],

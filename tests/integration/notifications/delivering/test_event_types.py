@@ -11,6 +11,7 @@ from shared.contracts.membership import (
     MemberEndingAnnounced,
     MemberEndingRetracted,
 )
+from shared.contracts.pending import PendingActAdvanced
 from shared.db.roster_changes import start_over
 from shared.kernel.actor import Subject
 from shared.kernel.ids import new_id
@@ -52,6 +53,7 @@ async def test_webhooks_match_the_published_schema_of_their_type(office: Office)
             MemberEndingAnnounced.model_validate(ending),
             MemberEndingRetracted.model_validate(ending),
             *(announced(type_, unit) for type_ in ANNOUNCED),
+            *(announced(t, role=None) for t in ANNOUNCED if issubclass(t, PendingActAdvanced)),
         )
         register.end(unit)
         await owners.register_says()
