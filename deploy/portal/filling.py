@@ -107,9 +107,11 @@ def mistakes_in(problem: Mapping[str, Any]) -> dict[str, str]:
 
 
 def fields_of(item: Mapping[str, Any]) -> dict[str, Any]:
-    """The values of an object by their paths, with which a form for its change begins. Contact data have no path."""
+    """The values of an object by their paths, with which a form for its change begins. Contact data and extras have no path."""
     found = dict(_fields(item, ""))
-    return found | fields_of(item["contact"]) if item.get("contact") else found
+    for part in ("contact", "extras"):
+        found.update(_fields(item.get(part) or {}, ""))
+    return found
 
 
 def _fields(item: Mapping[str, Any], above: str) -> Iterator[tuple[str, Any]]:

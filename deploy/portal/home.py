@@ -38,6 +38,8 @@ QUEUES = {
 }
 """Lists in which each item waits for their reader: who reads them, the call, and the words for the step."""
 
+INCOMPLETE = "members?lacks=anything"
+
 LISTS = {
     **{name: f"{who}: {call}&limit=20" for name, (who, call, _) in QUEUES.items()},
     "mandates": "member guest: mandates?limit=200",
@@ -45,6 +47,7 @@ LISTS = {
     "founding": "signed-in: founding",
     "submitted": "member guest: applications?status=submitted&limit=20",
     "complaints": "guest: reports?limit=20",
+    "incomplete": f"registrar: {INCOMPLETE}&limit=1",
     "claim_codes": "registrar: claim-codes?limit=100",
     "endings": "registrar: endings?limit=200&cursor=*",
     "receivers": "operator: receivers?failing=true&limit=1",
@@ -140,6 +143,9 @@ def _in_lists(found: Mapping[str, Any]) -> Iterator[Duty]:
         yield from _for_second_registrar(batch, "release", what)
     for ending in _listed(found["endings"]):
         yield from _for_second_registrar(ending, "confirmation", "duty.ending")
+    if _listed(found["incomplete"]):
+        count = found["incomplete"]["total"]
+        yield Duty(INCOMPLETE, "duty.incomplete", (f"{count}家", str(count)))
     if _listed(found["receivers"]):
         yield Duty("operator#receivers", "duty.receivers")
 

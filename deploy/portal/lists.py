@@ -6,6 +6,7 @@ from shared.http.spreadsheet import as_xlsx
 COLUMNS = (
     *("legal_name_zh", "legal_name_en", "identifier", "sectors", "legal_representative"),
     *("contact_email", "contact_phone", "group", "acceded_on"),
+    *("contact_person", "postal_address", "function", "remark"),
 )
 
 

@@ -19,6 +19,10 @@ from shared.kernel.codes import in_groups
 Json = Mapping[str, Any]
 
 ADDRESSEES = "notices/*/addressees"
+BY_POST = "notices/*/letters"
+"""The addressees without an e-mail address. No single list of the API has them."""
+OWN = "own:"
+"""Stands before the name of a column that the office has named itself."""
 UNITS = ("member_id", "successor_member_id", "unit")
 KEYS = (
     *("status", "kind", "category", "audience", "measure", "channel", "type"),
@@ -68,15 +72,19 @@ async def read_sheet(
 ) -> bytes:
     """All items of the list at ``path`` as a file with this ``ending``, csv or xlsx. Raises Refused."""
     sheet = sheet_at(path)
-    items = [item async for item in _all(api, path, filters)]
+    listed = _by_post(api, path) if sheet.path == BY_POST else _all(api, path, filters)
+    items = [item async for item in listed]
     if sheet.path == ADDRESSEES:
         items = [
             {**one, "status": "acknowledged" if one["acknowledged_at"] else "not_acknowledged"}
             for one in items
         ]
     # An import takes an empty cell for a deletion, so contacts that the visitor cannot see have no columns.
-    has_contacts = all(item.get("contact") for item in items)
-    columns = [c for c in sheet.columns.split() if has_contacts or not c.startswith("contact.")]
+    hidden = tuple(f"{p}." for p in ("contact", "extras") if not all(i.get(p) for i in items))
+    columns = [c for c in sheet.columns.split() if not c.startswith(hidden)]
+    if sheet.path == "members":
+        own = {name for item in items for name in _own(item)}
+        columns[columns.index("id") : columns.index("id")] = sorted(own)
     ids = {item[name] for item in items for name in UNITS if name in columns and item.get(name)}
     cells = _Cells(words, await _units(api.as_public(), ids))
     return await asyncio.to_thread(cells.file, sheet, columns, items, ending)
@@ -104,6 +112,18 @@ async def _all(api: Api, path: str, filters: Mapping[str, str]) -> AsyncIterator
         asked = {**asked, "cursor": page["next_cursor"]} if page["next_cursor"] else {}
 
 
+async def _by_post(api: Api, path: str) -> AsyncIterator[Json]:
+    addressees = _all(api, f"{path.rpartition('/')[0]}/addressees", {})
+    ids = {one["member_id"] async for one in addressees}
+    async for unit in _all(api, "members", {"lacks": "contact_email"}):
+        if unit["id"] in ids:
+            yield unit
+
+
+def _own(unit: Json) -> dict[str, str]:
+    return {OWN + one["column"]: one["text"] for one in (unit["extras"] or {}).get("others", ())}
+
+
 async def _units(api: Api, ids: Collection[str]) -> dict[str, Json]:
     """The present and former members with these ``ids``, from the pages of the register."""
     found: dict[str, Json] = {}
@@ -125,13 +145,20 @@ class _Cells:
         self, sheet: Sheet, columns: Sequence[str], items: Sequence[Json], ending: str
     ) -> bytes:
         """The spreadsheet with a row for each item."""
-        headings = [self.words.plain(c.rpartition(".")[2], sheet.path) for c in columns]
+        headings = [self._heading(sheet, column) for column in columns]
         rows = ([self._at(item, column) for column in columns] for item in items)
         if ending == "xlsx":
             return as_xlsx(headings, rows, wide=len(headings))
         return as_csv(headings, rows).encode("utf-8-sig")  # for Excel
 
+    def _heading(self, sheet: Sheet, column: str) -> str:
+        if column.startswith(OWN):
+            return column.removeprefix(OWN)
+        return self.words.plain(column.rpartition(".")[2], sheet.path)
+
     def _at(self, item: Json, column: str) -> object:
+        if column.startswith(OWN):
+            return _own(item).get(column)
         above, _, name = column.rpartition(".")
         inner = (item.get(above) or {}) if above else item
         return self._cell(inner[name], name) if name in inner else self._pick(inner, f"{name}_")

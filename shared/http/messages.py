@@ -36,6 +36,9 @@ _MESSAGES: Final[Mapping[str, Text]] = {
     "datetime_parsing": Text("没有这一时间", "This time does not exist"),
     "days_reversed": Text("开始日晚于结束日", "The first day is after the last one"),
     "not_ticked": Text("须勾选", "Tick this"),
+    "column_taken": Text(
+        "名册已有此栏目，或不能用作栏目名称", "The register has this column, or this is no name"
+    ),
     "repeated_item": Text("不得重复", "Name each item only once"),
     "ratio": Text("须为0与1之间的比例", "This must be a ratio between 0 and 1"),
     "audience_unclear": Text(

@@ -123,7 +123,7 @@ def _cells(item: Mapping[str, Any], above: str = "") -> Iterator[tuple[str, obje
             continue
         if isinstance(value, dict):
             yield from _cells(value, "" if name == "contact" else f"{above}{name}_")
-        elif name != "contact":
+        elif name not in ("contact", "extras"):  # who cannot see them gets no column
             yield f"{above}{name}", f"{VERSION_MARK}{value}" if name == "version" else _cell(value)
 
 

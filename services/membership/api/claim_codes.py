@@ -23,6 +23,7 @@ from services.membership.api.schemas.claim_codes import (
 from services.membership.api.schemas.representatives import RepresentativeOut
 from services.membership.domain.bulletin import ONE_DAY
 from services.membership.domain.claim_code import actions_on_codes
+from services.membership.domain.extras import OF_UNIT
 from services.membership.domain.interests import kept_from_concerned
 from services.membership.store import claim_codes as store
 from services.membership.store import waiting
@@ -42,6 +43,7 @@ BatchId = Annotated[str, id_path("clm")]
 COLUMNS = (
     *("legal_name_zh", "identifier", "legal_representative", "member_id", "code", "expires_at"),
     *("last_day", "legal_name_en", "contact_email", "contact_phone", "page"),
+    *OF_UNIT,
 )
 """``last_day`` is for people. ``page``: where they enter the code."""
 CODES_RESPONSE: dict[int | str, Any] = {201: {"content": {CSV: {"schema": {"type": "string"}}}}}
@@ -171,6 +173,7 @@ async def _issue(desk: MembershipDesk, **which: Any) -> Response:
                 unit.contact_phone,
                 f"{desk.url}/zh/mandates",
             ),
+            *((unit.extras or {}).get(name) for name in OF_UNIT),
         )
         for unit, (code, text) in issued
     )

@@ -10,16 +10,20 @@ from sqlalchemy import Row
 
 from services.membership.api.desk import CurrentDesk
 from services.membership.api.routing import REGISTRAR
+from services.membership.domain.columns import NAMES
 from services.membership.domain.list_problems import explained
 from services.membership.store import imports as store
 from services.membership.store import queries
 from services.membership.usecases import imports as usecases
 from services.membership.usecases.imports import CSV
 from services.membership.usecases.workbooks import XLSX
+from shared.contracts.base import SectorKey
+from shared.db.rulebooks import rulebook_in_force
 from shared.http.bodies import BodyRule
 from shared.http.dependencies import id_path
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import WorkRoute
+from shared.http.strict import Day
 from shared.http.views import SubjectOut, View
 
 router = APIRouter(
@@ -33,6 +37,15 @@ FILE_TYPES = (
     *("application/csv", "text/x-csv", "text/comma-separated-values", "text/tab-separated-values"),
 )
 """What systems call a CSV file or a workbook."""
+
+WithExtras = Annotated[
+    bool,
+    Query(
+        description="Take the list as an office keeps it. Other columns become `extras` of the members. Only the name and the"
+        " identifier are needed: other particulars stay empty, and the first day is today. In a list with changes but without"
+        " versions, an empty cell changes nothing, and a row cannot replace an extra that the unit has entered itself."
+    ),
+]
 
 FILE_BYTES = 20 * 1024 * 1024
 
@@ -79,6 +92,9 @@ class ImportOut(View):
     updated_at: datetime
     finished_at: datetime | None
     requested_by: SubjectOut
+    extra_columns: Annotated[
+        dict[str, str], Field(description="The same as `columns`, for those that are extras.")
+    ]
 
 
 class ImportEntryOut(View):
@@ -162,12 +178,16 @@ async def import_members(
     has_changes: Annotated[
         bool, Query(description="The list changes members instead of adding them.")
     ] = False,
+    with_extras: WithExtras = False,
+    sector: Annotated[SectorKey | None, Query(description="For new members without one.")] = None,
+    acceded_on: Annotated[Day | None, Query(description="For new members without one.")] = None,
 ) -> ImportOut:
     """The body is a CSV file in UTF-8, UTF-16 or GB18030, or an XLSX workbook, with at most 100,000 lines. Its first bytes decide
     which, because systems name these files in many ways.
 
     The columns can have other usual names in Chinese or English, in any order, below a title. The English name, the telephone
-    number (`contact_phone`) and the group (`group`) can be missing. Other columns are left out, and `left_out` names them.
+    number (`contact_phone`) and the group (`group`) can be missing. Without `with_extras`, other columns are left out, and
+    `left_out` names them.
 
     Some certificates show an identifier whose check digit is wrong. It is accepted if the optional column `identifier_confirmed`
     repeats it. In the same way, `name_confirmed` repeats a name that another member or a row above has.
@@ -186,6 +206,9 @@ async def import_members(
     `id` or `identifier` name the members. A dry run shows the old and the new values. The changes are valid from today. A row
     with another identifier, first day or last day is refused: these need a correction or an ending.
     """
+    if sector is not None:
+        (await rulebook_in_force(desk.work)).check_sectors([sector])
+    for_all = {"sectors": sector, "acceded_on": acceded_on}
     file = await request.body()
     import_id = await store.add_import(
         desk.work,
@@ -194,6 +217,8 @@ async def import_members(
         desk.own_subject,
         dry_run=dry_run,
         has_changes=has_changes,
+        with_extras=with_extras,
+        for_all={name: str(value) for name, value in for_all.items() if value},
     )
     return desk.created(await read_import(import_id, desk))
 
@@ -233,6 +258,8 @@ def _import(row: Row[Any], url: str) -> ImportOut:
         object="import",
         url=f"{url}/v1/imports/{row.id}",
         left_out=row.left_out or [],
+        columns={key: name for key, name in row.columns.items() if key in NAMES},
+        extra_columns={key: name for key, name in row.columns.items() if key not in NAMES},
         requested_by=SubjectOut.of(row.requested_by),
     )
 

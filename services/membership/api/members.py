@@ -7,9 +7,11 @@ from fastapi import APIRouter, Depends, Path, Query, Response
 from services.membership.api.desk import CurrentDesk
 from services.membership.api.routing import (
     OWN_OR_REGISTRAR,
+    REGISTRAR_OF_PUBLIC,
     VISIBLE,
     MemberId,
 )
+from services.membership.api.schemas.extras import ReplaceExtras
 from services.membership.api.schemas.members import (
     ChangeParticulars,
     MemberHistoryOut,
@@ -19,7 +21,8 @@ from services.membership.api.schemas.members import (
 from services.membership.domain.lifecycle import MembershipStatus
 from services.membership.domain.register import check_day
 from services.membership.store import queries, register
-from services.membership.store.queries import MemberOrder
+from services.membership.store.queries import Lack, MemberOrder
+from services.membership.usecases import extras
 from services.membership.usecases import members as usecases
 from shared.contracts.base import SectorKey
 from shared.db.rulebooks import rulebook_in_force
@@ -63,7 +66,7 @@ async def list_members(
         Line | None,
         Query(
             description="Words in present or former names, or the start or four characters of a present or former identifier. For registrars, also words in the"
-            " contacts, and in the names and accounts of representatives."
+            " contacts, and in the names and accounts of representatives. For them and secretaries, also in the extras."
         ),
     ] = None,
     represented: Annotated[
@@ -76,14 +79,23 @@ async def list_members(
         bool,
         Query(description="Only for registrars: members with an entry that needs a second one."),
     ] = False,
+    lacks: Annotated[
+        Lack | None,
+        Query(
+            description="Only for registrars and secretaries: members without an e-mail address, or `anything`: also those without a"
+            " sector or a legal representative."
+        ),
+    ] = None,
     status: Annotated[MembershipStatus, Query()] = MembershipStatus.MEMBER,
     sort: Annotated[MemberOrder, Query()] = MemberOrder.OLDEST_ENTRY,
 ) -> MembersOut:
-    """Today or on a past day. The day cannot be in the future. Registrars also see the contacts."""
+    """Today or on a past day. The day cannot be in the future. Registrars also see the contacts. Extras are always those of today."""
     if as_of is not None:
         check_day(as_of, today=await desk.reading.read_today())
     is_registrar = desk.actor.has(Role.REGISTRAR)
     if (awaits_registrar or represented is not None) and not is_registrar:
+        raise RoleMissing
+    if lacks and not desk.is_officer:
         raise RoleMissing
     shape: dict[str, Any] = {
         "q": q is not None,
@@ -92,6 +104,8 @@ async def list_members(
         "represented": represented,
         "awaits_registrar": awaits_registrar,
         "with_people": is_registrar,
+        "with_extras": desk.is_officer,
+        "lacks": lacks,
     }
     wanted: dict[str, Any] = {"day": as_of, "sector": sector, "words": words_of(q)}
     page = await pager.page(
@@ -158,4 +172,21 @@ async def change_particulars(
         expected,
         is_confirmed=body.name_confirmed,
     )
+    return await desk.member(member_id)
+
+
+@router.put(
+    "/{member_id}/extras",
+    dependencies=[Depends(REGISTRAR_OF_PUBLIC)],
+    summary="Replace what the office notes",
+)
+async def replace_extras(
+    member_id: MemberId, body: ReplaceExtras, expected: RequiredIfMatch, desk: CurrentDesk
+) -> MemberOut:
+    """Contact person, postal address, function, remark, and columns that the office has named itself.
+
+    Former texts are deleted, and no history or event has them. The extras of a unit that has left are deleted when it can no
+    longer read its inbox (house rule `inbox.after_exit_term`).
+    """
+    await extras.replace_extras(desk.work, member_id, body.texts(), desk.actor, expected)
     return await desk.member(member_id)

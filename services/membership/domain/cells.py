@@ -21,8 +21,8 @@ class NotText(Enum):
     FAULT = "a spreadsheet error"
 
 
-Cell = str | date | int | NotText
-"""``int``: a whole number that is complete, as it has at most 15 digits."""
+Cell = str | date | int | float | NotText
+"""``int``, ``float``: a number that is complete, as it has at most 15 digits before the point."""
 
 NumberedCells = tuple[int, Sequence[Cell] | Problem]
 """The line on which a row starts, and its cells, or the problem because of which they cannot be read."""
@@ -67,6 +67,8 @@ def text_of(column: str, cell: Cell) -> str | Problem:
             return Problem(column, fault) if fault else plain(cell)
         case bool():
             return Problem(column, NotText.TRUTH.value)
+        case float():
+            return Problem(column, NotText.NUMBER.value)
         case int():
             is_whole = len(str(cell)) == {"acceded_on": 8, "contact_phone": 11}.get(column)
             return str(cell) if is_whole else Problem(column, NotText.NUMBER.value)

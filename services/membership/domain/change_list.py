@@ -1,16 +1,18 @@
 """Read a member list that came back with changes: which particulars of which members are new.
 
-The columns are those of the list that ``GET /v1/members`` gives out. The others are left out. A row is refused if it
+The columns are those of the list that ``GET /v1/members`` gives out. The others are extras, or left out. A row is refused if it
 changes the identifier or the days of a membership, because these need a second registrar.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from types import MappingProxyType
 from typing import Any
 
 from services.membership.domain.cells import Cell, known_sectors, may_mean, text_of
 from services.membership.domain.columns import NAME_CONFIRMED, Table
 from services.membership.domain.errors import Problem
+from services.membership.domain.extras import Extra, extras_in
 from services.membership.domain.member import Member
 from services.membership.domain.member_list import OPTIONAL
 from services.membership.domain.particulars import Particulars
@@ -31,6 +33,7 @@ READ = ("id", *FIXED, VERSION, NAME_CONFIRMED, *CHANGEABLE)
 SEPARATOR = "; "
 NEEDS_CORRECTION = "a list cannot change this: correct the entry of the member"
 NEEDS_ENDING = "a list cannot change this: record the ending of the member"
+ENTERED_BY_UNIT = "the unit has entered something else itself"
 TWICE = "this unit is twice in the file"
 
 
@@ -45,7 +48,7 @@ class ListedChange:
 
 @dataclass(frozen=True, slots=True)
 class ListedUnit:
-    """A row: the ``id`` or ``identifier`` of a member, and the values of its particulars in the list.
+    """A row: the ``id`` or ``identifier`` of a member, and the values of its particulars and extras in the list.
 
     ``version``: that of the member when the list was made, as text. Empty if the list does not say. ``found``: what the row
     changed in the member when it was checked. ``fixed``: what the row says in the columns of ``FIXED``.
@@ -69,7 +72,7 @@ class ListedUnit:
 
 def listed_units(table: Table, sectors: Mapping[str, str]) -> Iterator[ListedUnit]:
     """The rows of ``table``. ``sectors``: see ``known_sectors``."""
-    problems = table.problems or tuple(_header_problems(table.meanings))
+    problems = table.problems or tuple(_header_problems(table))
     if problems:
         yield ListedUnit(table.line, problems=problems)
         return
@@ -80,6 +83,8 @@ def listed_units(table: Table, sectors: Mapping[str, str]) -> Iterator[ListedUni
             yield ListedUnit(line, problems=(found,))
             continue
         unit = _listed(line, found, sectors)
+        if table.with_extras and not unit.version:  # the office's own list is older, and has gaps
+            unit = replace(unit, values={name: v for name, v in unit.values.items() if v})
         key = "id" if unit.id else "identifier"
         if unit.unit in known and not unit.problems:
             unit = ListedUnit(line, problems=(Problem(key, TWICE),))
@@ -102,13 +107,27 @@ def unchangeable(unit: ListedUnit, member: Member) -> Iterator[Problem]:
         yield Problem("ceased_on", NEEDS_ENDING)
 
 
-def changes_of(known: Particulars, values: Mapping[str, Any]) -> list[ListedChange]:
-    """Where ``values`` differ from the particulars in the register."""
+def changes_of(
+    known: Particulars,
+    values: Mapping[str, Any],
+    extras: Mapping[str, Extra] = MappingProxyType({}),
+) -> list[ListedChange]:
+    """Where ``values`` differ from the particulars and the extras in the register."""
+    old = {name: extra.text for name, extra in extras.items()}
+    old |= {name: _text(getattr(known, name)) for name in CHANGEABLE}
     return [
-        ListedChange(name, _text(getattr(known, name)), _text(value))
+        ListedChange(name, old.get(name, ""), _text(value))
         for name, value in values.items()
-        if _text(getattr(known, name)) != _text(value)
+        if old.get(name, "") != _text(value)
     ]
+
+
+def overruled(unit: ListedUnit, extras: Mapping[str, Extra]) -> Iterator[Problem]:
+    """Where a row would replace what the unit has entered itself, and no version shows that its author has seen that."""
+    for name, extra in extras.items():
+        is_other = unit.values.get(name, extra.text) != extra.text
+        if extra.by_unit and is_other and not (unit.version or unit.found):
+            yield Problem(name, ENTERED_BY_UNIT)
 
 
 def checked_unit(line: int, member_id: str, found: tuple[ListedChange, ...]) -> ListedUnit:
@@ -126,24 +145,25 @@ def _text(value: object) -> str:
     return SEPARATOR.join(value) if isinstance(value, tuple) else str(value or "")
 
 
-def _header_problems(columns: Sequence[str]) -> Iterator[Problem]:
+def _header_problems(table: Table) -> Iterator[Problem]:
+    columns = table.meanings
     if "id" not in columns and "identifier" not in columns:
         yield Problem("identifier", "missing column")
-    if not set(columns) & set(CHANGEABLE):
+    if not set(columns) & {*CHANGEABLE, *table.extras}:
         yield Problem(None, "no column that can be changed")
 
 
 def _listed(line: int, cells: Mapping[str, Cell], sectors: Mapping[str, str]) -> ListedUnit:
-    values: dict[str, Any] = {}
-    problems: list[Problem] = []
+    extras, problems = extras_in(cells)
+    values: dict[str, Any] = {**extras}
     read = {name: text_of(name, cells[name]) for name in READ if name in cells}
     for name, text in read.items():
         if isinstance(text, Problem):
             problems.append(text)
         elif name == "sectors":
             found = known_sectors(text, sectors)
-            if not found:
-                problems.append(Problem(name, "missing" if found == () else "unknown value"))
+            if found is None:
+                problems.append(Problem(name, "unknown value"))
             values[name] = found
         elif name in CHANGEABLE:
             values[name] = text or (None if name in OPTIONAL else "")

@@ -3,7 +3,6 @@
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import cache
 
 from services.membership.domain.cells import Cell, NumberedCells, plain
 from services.membership.domain.errors import Problem
@@ -51,6 +50,9 @@ NAMES = {
 }
 """What each column can be called besides its own name."""
 
+NOTHING = ("无", "暂无", "/", "-", "—", "–")
+"""What offices write into a cell for which they have no value."""
+
 ENOUGH = 2
 """The number of known names that make a row the header."""
 MOST_ABOVE = 20
@@ -70,6 +72,8 @@ _BEGINS_NOTE = re.compile(
 class Table:
     """The part of a file that is a list. ``names``: its column names as in the file. ``meanings``: the column of ``NAMES`` that
     each one means, or an empty text. ``notes``: the line and the words of the rows that are no units, such as a sum.
+
+    ``with_extras``: the list is read as an office keeps it. Other columns mean extras, and cells can be empty.
     """
 
     line: int
@@ -78,6 +82,12 @@ class Table:
     rows: Sequence[NumberedCells]
     problems: tuple[Problem, ...] = ()
     notes: Sequence[str] = ()
+    with_extras: bool = False
+
+    @property
+    def extras(self) -> list[str]:
+        """The columns that are read, although the register does not have them."""
+        return [meaning for meaning in self.meanings if meaning and meaning not in NAMES]
 
     def named(self) -> dict[str, str]:
         """The name in the file of each known column."""
@@ -107,7 +117,11 @@ class Table:
         if any(cell != "" for cell in cells[len(self.names) :]):
             return Problem(None, "too many columns")
         pairs = zip(self.meanings, cells, strict=False)
-        return {meaning: cell for meaning, cell in pairs if meaning}
+        return {
+            meaning: "" if self.with_extras and meaning in NAMES and cell in NOTHING else cell
+            for meaning, cell in pairs
+            if meaning
+        }
 
 
 def found_table(rows: Sequence[NumberedCells]) -> Table:
@@ -159,23 +173,29 @@ def known_names(cells: Iterable[Cell]) -> int:
     return len({meaning_of(plain(cell)) for cell in cells if isinstance(cell, str)} - {""})
 
 
-def meaning_of(name: str) -> str:
-    """The column of ``NAMES`` that a person means with ``name``, or an empty text. Notes in brackets may follow the name."""
-    known = _meanings()
+def meaning_of(name: str, among: Mapping[str, str] | None = None) -> str:
+    """The column of ``NAMES`` that a person means with ``name``, or an empty text. Notes in brackets may follow the name.
+
+    ``among``: other columns, from ``meanings_in``.
+    """
+    known = among or _MEANINGS
     return known.get(_letters(name)) or known.get(_letters(_NOTE.sub("", name)), "")
 
 
-@cache
-def _meanings() -> Mapping[str, str]:
+def meanings_in(called: Mapping[str, str]) -> Mapping[str, str]:
+    """The column for each name in a table like ``NAMES``."""
     return {
         _letters(name): column
-        for column, names in NAMES.items()
+        for column, names in called.items()
         for name in (column, *names.split())
     }
 
 
 def _letters(name: str) -> str:
     return "".join(c for c in comparable(name) if c.isalnum())
+
+
+_MEANINGS = meanings_in(NAMES)
 
 
 def _is_header(cells: Sequence[Cell] | Problem) -> bool:

@@ -85,8 +85,8 @@ REASONS = {
         "单元格含有公式错误。", "The cell has the error value of a formula."
     ),
     "unknown value": Text(
-        "没有此分支行业。可用的名称见导入页面。",
-        "There is no such sector. The page of the imports lists them.",
+        "没有此分支行业。可用的名称见导入页面。如此列另有含义，请改一个列名，它就会按原样保留。",
+        "There is no such sector. The page of the imports lists them. If the column means something else, give it another name.",
     ),
     "no such day": Text(
         "无法确定是哪一天。请写成 2026-03-09。",
@@ -140,6 +140,11 @@ REASONS = {
         "该单位已经退出。请删除此行，由该单位提交加入申请，经两名登记员批准。",
         "The unit has left. Remove this row. The unit can apply to join again, and two registrars approve that.",
     ),
+    "the unit has entered something else itself": Text(
+        "该单位自己填写了不同的内容，两者见下表。要保留单位所填的，请清空此单元格；要替换，请在该单位的页面修改。",
+        "The unit has entered something else itself. Both are shown below. To keep the unit's text, empty the cell. To replace it,"
+        " change it on the page of the member.",
+    ),
     "no such member": Text("名册中没有该单位。", "The unit is not on the register."),
     "changed since the list was made": Text(
         "名单导出后，该单位的登记事项已有变更。请重新下载名册。",
@@ -160,7 +165,9 @@ def explained(problem: str) -> tuple[str | None, Text]:
     """The column that ``problem`` of a report is about, or None, and what is wrong."""
     column, _, reason = problem.partition(": ")
     if column not in NAMES:
-        column, reason = "", problem
+        column, _, reason = problem.rpartition(": ")  # an extra, whose name can have a colon
+        if problem in REASONS or reason not in REASONS:
+            column, reason = "", problem
     found = (
         errors.IdentifierNotValid.reasons.get(reason) if column == "identifier" else None
     ) or errors.ParticularsNotValid.reasons.get(reason)

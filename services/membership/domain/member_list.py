@@ -1,8 +1,9 @@
 """Check an existing member list row by row, and report the problems of each row."""
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 from datetime import date
+from types import MappingProxyType
 from typing import Any
 
 from services.membership.domain.cells import Cell, day_in, known_sectors, text_of
@@ -14,8 +15,9 @@ from services.membership.domain.columns import (
     Table,
 )
 from services.membership.domain.errors import IdentifierNotValid, ParticularsNotValid, Problem
+from services.membership.domain.extras import Extra, extras_in, news_in
 from services.membership.domain.identifier import checked_identifier
-from services.membership.domain.particulars import Particulars, check_email
+from services.membership.domain.particulars import CAN_LACK, Particulars, check_email
 from shared.kernel.credit_code import normalised
 
 OPTIONAL = ("contact_phone", "group")
@@ -45,13 +47,16 @@ FORMERLY_USED = Problem("identifier", "a unit on the register had this identifie
 class ListEntry:
     """A unit on the list that can become a member from ``acceded_on``.
 
-    ``representative_email``: empty if the cell is, None if the list has no such column.
+    ``representative_email``: empty if the cell is, None if the list has no such column. ``has_day``: False if nobody has
+    said since when it is a member, so that this is the day of the import.
     """
 
     identifier: str
     particulars: Particulars
     acceded_on: date
     representative_email: str | None = None
+    extras: Mapping[str, str] = field(default_factory=dict)
+    has_day: bool = True
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,14 +81,21 @@ class CheckedRow:
 
 
 def checked_rows(
-    table: Table, today: date, sectors: Mapping[str, str], *, names_addresses: bool = False
+    table: Table,
+    today: date,
+    sectors: Mapping[str, str],
+    *,
+    names_addresses: bool = False,
+    for_all: Mapping[str, str] = MappingProxyType({}),
 ) -> Iterator[CheckedRow]:
     """Check the rows of ``table``.
 
     ``today`` is the day in the organ's time zone. ``sectors``: see ``known_sectors``. ``names_addresses``: see ``Issuer``.
+    ``for_all``: by column, the text for the rows that have none.
     A file without rows or without a needed column has one result, with the problems of its header.
     """
-    problems = table.problems or tuple(_missing(table.meanings))
+    may_lack = (*CAN_LACK, "acceded_on") if table.with_extras else ()
+    problems = table.problems or tuple(_missing((*table.meanings, *for_all, *may_lack)))
     if REPRESENTATIVE_EMAIL in table.meanings and not names_addresses:
         problems += (NAMES_NOBODY,)
     if not problems and not table.rows:
@@ -97,20 +109,32 @@ def checked_rows(
         if isinstance(found, Problem):
             yield CheckedRow(line, None, (found,))
         else:
-            yield _checked_row(line, found, first_lines, today, sectors)
+            filled = {name: text for name, text in for_all.items() if _is_empty(found.get(name))}
+            row = {**dict.fromkeys(may_lack, ""), **found, **filled}
+            yield _checked_row(line, row, first_lines, today, sectors, may_lack)
 
 
-def differences(entry: ListEntry, opened_on: date, particulars: Particulars) -> list[Problem]:
+def differences(
+    entry: ListEntry,
+    opened_on: date,
+    particulars: Particulars,
+    extras: Mapping[str, Extra] = MappingProxyType({}),
+) -> list[Problem]:
     """Where ``entry`` differs from the register, on which the unit is a member since ``opened_on``."""
     listed, known = asdict(entry.particulars), asdict(particulars)
-    names = [name for name in COLUMNS if name in listed and listed[name] != known[name]]
+    names = [name for name in COLUMNS if listed.get(name) and listed[name] != known[name]]
     names += [name for name in OPTIONAL if listed[name] not in (None, known[name])]
-    if entry.acceded_on != opened_on:
+    if entry.has_day and entry.acceded_on != opened_on:
         names.append("acceded_on")
+    names += news_in(extras, entry.extras)
     return [
         Problem(name, "the unit is a member, and the register says something else")
         for name in names
     ]
+
+
+def _is_empty(cell: Cell | None) -> bool:
+    return cell is None or (isinstance(cell, str) and not cell.strip())
 
 
 def _missing(columns: Sequence[str]) -> Iterator[Problem]:
@@ -125,27 +149,33 @@ def _checked_row(
     first_lines: dict[str, int],
     today: date,
     sectors: Mapping[str, str],
+    may_lack: Sequence[str],
 ) -> CheckedRow:
     read = {name: text_of(name, cells[name]) for name in READ if name in cells}
-    not_text = [text for text in read.values() if isinstance(text, Problem)]
+    extras, faults = extras_in(cells)
+    not_text = [*(text for text in read.values() if isinstance(text, Problem)), *faults]
     cell = {name: "" if isinstance(text, Problem) else text for name, text in read.items()}
     problems: list[Problem] = []
-    particulars = _particulars(cell, problems, sectors)
+    particulars = _particulars(cell, problems, sectors, may_lack)
     identifier = _identifier(cell, line, first_lines, problems)
-    acceded_on = _acceded_on(cell["acceded_on"], today, problems)
+    has_day = bool(cell["acceded_on"]) or "acceded_on" not in may_lack
+    acceded_on = _acceded_on(cell["acceded_on"], today, problems) if has_day else today
     address = cell.get(REPRESENTATIVE_EMAIL)
     problems += check_email(REPRESENTATIVE_EMAIL, address) if address else ()
     problems += [HAS_LEFT] if cell.get("ceased_on") else []
     problems = [*not_text, *(p for p in problems if p.field not in {n.field for n in not_text})]
     if problems or not (particulars and identifier and acceded_on):
         return CheckedRow(line, None, tuple(problems))
-    entry = ListEntry(identifier, particulars, acceded_on, address)
+    entry = ListEntry(identifier, particulars, acceded_on, address, news_in({}, extras), has_day)
     is_repeated = normalised(cell.get(IDENTIFIER_CONFIRMED, "")) == identifier
     return CheckedRow(line, entry, (), cell.get(NAME_CONFIRMED, ""), is_repeated)
 
 
 def _particulars(
-    cell: Mapping[str, str], problems: list[Problem], known: Mapping[str, str]
+    cell: Mapping[str, str],
+    problems: list[Problem],
+    known: Mapping[str, str],
+    may_lack: Sequence[str],
 ) -> Particulars | None:
     sectors = known_sectors(cell["sectors"], known)
     if sectors is None:
@@ -159,6 +189,7 @@ def _particulars(
             contact_email=cell["contact_email"],
             contact_phone=cell.get("contact_phone") or None,
             group=cell.get("group") or None,
+            may_lack=may_lack,
         )
     except ParticularsNotValid as refusal:
         problems += refusal.problems

@@ -1,7 +1,7 @@
 """The particulars of a member: the rules for each field, and their history."""
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, replace
 from datetime import date
 from itertools import zip_longest
@@ -23,6 +23,9 @@ _TELEPHONE = re.compile(
 )
 """One number or two, and perhaps an extension."""
 
+
+CAN_LACK = ("sectors", "legal_representative", "contact_email")
+"""An office's list need not have these. They are empty until somebody enters them, and cannot be emptied again."""
 
 _DASHES = re.compile("[\u2010-\u2015]")
 
@@ -84,6 +87,7 @@ class Particulars:
         contact_phone: str | None = None,
         group: str | None = None,
         unreachable: bool = False,
+        may_lack: Collection[str] = (),
     ) -> "Particulars":
         """Check the fields and normalise them. Raises ParticularsNotValid with all problems."""
         sectors = tuple(sectors)
@@ -96,6 +100,7 @@ class Particulars:
             *(check_phone("contact_phone", contact_phone) if contact_phone else ()),
             *(check_name("group", group) if group else ()),
         ]
+        problems = [p for p in problems if p.problem != "missing" or p.field not in may_lack]
         if problems:
             raise ParticularsNotValid(problems)
         return cls(
@@ -168,7 +173,8 @@ def changed(
     if valid_from < in_order[0].valid_from:
         raise ParticularsBackDated(earliest_on=in_order[0].valid_from.isoformat())
     before = row_of(valid_from, history).particulars
-    after = Particulars.checked(**{**asdict(before), **changes})
+    lacking = [name for name in CAN_LACK if not getattr(before, name)]
+    after = Particulars.checked(**{**asdict(before), **changes}, may_lack=lacking)
     if after == before:
         raise NothingChanged
     fields = {name: getattr(after, name) for name in changes}

@@ -18,7 +18,8 @@ def in_office(member: Member, now: datetime) -> Mandate | None:
 def not_handed_over_by(member: Member, registered: str, now: datetime) -> str | None:
     """The name of the person who has the legal representative's mandate, if the register names another one (``registered``)."""
     held = in_office(member, now)
-    return held.name if held and comparable(held.name) != comparable(registered) else None
+    is_other = held and held.name and comparable(held.name) != comparable(registered)
+    return held.name if held and is_other else None
 
 
 def awaits_takeover(member: Member, by: Subject | None, now: datetime) -> bool:

@@ -20,6 +20,7 @@ from sqlalchemy import (
 )
 
 from services.membership.domain.claim_code import ClaimCode
+from services.membership.store.extras import EXTRAS
 from services.membership.store.register import DAY, HAS_REPRESENTATIVE, particulars_on
 from services.membership.store.results import found, sub_of
 from services.membership.store.tables import (
@@ -172,6 +173,7 @@ _UNREPRESENTED = (
         members.c.identifier,
         *particulars.c["legal_name_zh", "legal_name_en", "legal_representative"],
         *particulars.c["contact_email", "contact_phone"],
+        EXTRAS,
     )
     .join(periods, periods.c.member_id == members.c.id)
     .join(particulars, particulars_on(DAY))

@@ -134,10 +134,12 @@ async def add_import(
     *,
     dry_run: bool,
     has_changes: bool,
+    with_extras: bool = False,
+    for_all: Mapping[str, str] | None = None,
 ) -> str:
     """Save a member list to be imported, or only checked (``dry_run``). Returns the id of the import.
 
-    ``has_changes``: the list changes members instead of adding them.
+    ``has_changes``: the list changes members instead of adding them. ``with_extras``: see ``Table``. ``for_all``: see ``checked_rows``.
     """
     import_id = new_id("imp")
     await work.add(
@@ -147,6 +149,8 @@ async def add_import(
             "status": "queued",
             "dry_run": dry_run,
             "has_changes": has_changes,
+            "with_extras": with_extras,
+            "for_all": dict(for_all or {}),
             "file": file,
             "media_type": media_type,
             "requested_by": requested_by,

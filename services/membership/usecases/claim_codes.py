@@ -22,6 +22,8 @@ from services.membership.domain.claim_code import (
     is_represented,
 )
 from services.membership.domain.errors import (
+    ParticularsNotValid,
+    Problem,
     ReasonsMissing,
 )
 from services.membership.domain.mandate import Appointment, Mandate
@@ -187,7 +189,7 @@ async def claim_membership(
 ) -> tuple[Member, Mandate]:
     """Redeem a code: the claimer gets the mandate of the invitation, or becomes the legal representative of the member.
 
-    ``name`` defaults to the one in the invitation, or to that of the legal representative on the register.
+    ``name`` defaults to the one in the invitation, or to that of the legal representative on the register, if it names one.
     """
     digest = digest_of(code)
     await claim_codes.find_code(work, digest)  # before the lock, so that guesses do not hold it
@@ -199,6 +201,8 @@ async def claim_membership(
     check_still_needed(claimed, member, work.now)
     if claimed.invitation is None:
         known = addressee_of(claimed, member, work.today)
+        if not (name or known):
+            raise ParticularsNotValid([Problem("name", "missing")])
         happened = member.claim(mandate_id, claimer, name or known, work.now)
     else:
         if not may_act(member, claimed.issued_by, Scope.ALL, work.now):
@@ -248,7 +252,7 @@ async def _issue(
             expires_at=work.now + lifetime,
             released_by=None if needs_release else registrar,
             subject=subjects.get(member_id),
-            addressee=addressees[member_id],
+            addressee=addressees[member_id] or None,
         )
         issued.append((code, text))
     await claim_codes.save_codes(work, *(code for code, _ in issued))

@@ -19,6 +19,7 @@ from services.membership.domain.change_list import checked_unit, listed_units
 from services.membership.domain.columns import Table, found_table
 from services.membership.domain.csv_files import csv_rows, filled_rows
 from services.membership.domain.errors import MemberListUnreadable, Problem
+from services.membership.domain.extras import with_extras
 from services.membership.domain.member_list import READ, CheckedRow, checked_rows
 from services.membership.store import claim_codes, imports
 from services.membership.store.imports import RowReport
@@ -126,7 +127,9 @@ async def _check(database: Database, job: Row[Any], act: Act, *, names_addresses
     rows: Iterator[Any] = (
         listed_units(table, sectors)
         if job.has_changes
-        else checked_rows(table, today, sectors, names_addresses=names_addresses)
+        else checked_rows(
+            table, today, sectors, names_addresses=names_addresses, for_all=job.for_all
+        )
     )
     checked, is_refused, names = 0, False, ListedNames()
     while piece := await asyncio.to_thread(_next, rows):
@@ -147,7 +150,8 @@ def _read(job: Row[Any]) -> tuple[Table, list[str]]:
     """The list in a file, and what the import leaves out of it."""
     left_out: list[str] = []
     table = found_table(list(filled_rows(READERS[job.media_type](job.file, left_out))))
-    columns = table.left_out(change_list.READ if job.has_changes else READ)
+    table = with_extras(table) if job.with_extras else table
+    columns = table.left_out([*(change_list.READ if job.has_changes else READ), *table.extras])
     return table, [*left_out, *columns, *table.notes]
 
 

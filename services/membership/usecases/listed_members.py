@@ -1,6 +1,6 @@
 """Enter the units of an existing member list in the register."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import timedelta
 from typing import Any
@@ -9,6 +9,7 @@ from sqlalchemy import Row
 
 from services.membership.domain.application import check_did_not_decide_cancellation
 from services.membership.domain.claim_code import has_real_representative, invented_sub
+from services.membership.domain.extras import Extra
 from services.membership.domain.facts import Fact
 from services.membership.domain.mandate import Appointment, MandateKind
 from services.membership.domain.member import Member
@@ -22,6 +23,7 @@ from services.membership.domain.member_list import (
 from services.membership.domain.particulars import row_of
 from services.membership.domain.period import AccessionBasis, Moment
 from services.membership.store import members
+from services.membership.store.extras import find_extras, save_extras
 from services.membership.store.imports import RowReport
 from services.membership.usecases.claim_codes import name_representatives
 from services.membership.usecases.register import Entry, LockedRegister, next_moment
@@ -61,6 +63,8 @@ class NewMembers:
     ) -> list[RowReport]:
         """Enter ``rows`` in the register, except for those with problems. Without ``register``, only look for problems."""
         former = await members.find_members(work, [r.entry.identifier for r in rows if r.entry])
+        known = await find_extras(work, [member.id for member in former.values()]) if former else {}
+        extras: dict[str, Mapping[str, str]] = {}
         made: list[Entry] = []
         news: list[Event] = []
         reports: list[RowReport] = []
@@ -76,7 +80,8 @@ class NewMembers:
                 address = row.entry.representative_email
                 named[member.id] = self.addresses.issuer.subject(address) if address else None
                 if member.current:
-                    reports.append(_known(row.line, row.entry, named[member.id], member, at))
+                    who, noted = named[member.id], known[member.id]
+                    reports.append(_known(row.line, row.entry, who, member, noted, at))
                     if reports[-1].problems:
                         del named[member.id]
                     continue
@@ -97,12 +102,14 @@ class NewMembers:
                 continue
             news += told
             made.append((member, happened))
+            extras[member.id] = row.entry.extras
             reports.append(RowReport(row.line, (), member.id))
             at = replace(at, register_version=at.register_version + len(happened))
         if register is None:
             return await _as_checked(work, reports, rows)
         await work.announce(*news)
         await register.enter(*made)
+        await save_extras(work, extras)
         if self.addresses and named:
             lifetime = self.addresses.lifetime
             await name_representatives(work, register, job, lifetime, named)
@@ -145,11 +152,16 @@ async def _as_checked(
 
 
 def _known(
-    line: int, entry: ListEntry, named: Subject | None, member: Member, at: Moment
+    line: int,
+    entry: ListEntry,
+    named: Subject | None,
+    member: Member,
+    extras: Mapping[str, Extra],
+    at: Moment,
 ) -> RowReport:
     """The result of a row about a member, of which a list can only correct the representative's address."""
     known = row_of(at.today, member.particulars).particulars
-    problems = differences(entry, member.periods[-1].opened_on, known)
+    problems = differences(entry, member.periods[-1].opened_on, known, extras)
     is_new = named and all(mandate.subject != named for mandate in member.mandates_at(at.now))
     problems += [REPRESENTED] if is_new and has_real_representative(member, at.now) else []
     return RowReport(line, [str(p) for p in problems], None if problems else member.id)

@@ -5,6 +5,8 @@ from dataclasses import replace
 from datetime import date, datetime
 from typing import Any, cast
 
+from services.membership.domain.errors import NothingChanged
+from services.membership.domain.extras import OF_UNIT
 from services.membership.domain.facts import ParticularsChanged
 from services.membership.domain.identifier import checked_identifier
 from services.membership.domain.mandate import Mandate
@@ -20,6 +22,7 @@ from services.membership.domain.particulars import (
 )
 from services.membership.domain.period import AccessionBasis
 from services.membership.store import members
+from services.membership.usecases.extras import change_contact
 from services.membership.usecases.member_news import (
     tell_of_handover,
     tell_registrars_of_particulars,
@@ -58,28 +61,31 @@ async def change_particulars(
         (await rulebook_in_force(work)).check_sectors(changes["sectors"])
     version, valid_from = register.moment.register_version, valid_from or work.today
     before = row_of(valid_from, member.particulars).particulars
-    member.particulars = changed(
-        member.particulars,
-        changes,
-        valid_from=valid_from,
-        today=work.today,
-        register_version=version,
-    )
+    has_new_contact = await change_contact(work, member, changes, by)
+    try:
+        member.particulars = changed(
+            member.particulars,
+            {name: value for name, value in changes.items() if name not in OF_UNIT},
+            valid_from=valid_from,
+            today=work.today,
+            register_version=version,
+        )
+    except NothingChanged:
+        if not has_new_contact:
+            raise
     is_registrar, others = by.has(Role.REGISTRAR), await namesakes_of(work, member.id, changes)
     if not is_confirmed:
         check_no_namesake(others, is_registrar=is_registrar)
     if not is_registrar:
         await tell_registrars_of_particulars(work, member, before, valid_from, others)
     member.version += 1
-    (row,) = (row for row in member.particulars if row.entered_version == version)
+    rows = [row for row in member.particulars if row.entered_version == version]
+    what = [one for row in rows for one in differences(before, row.particulars)]
+    what += ["contact"] if has_new_contact and "contact" not in what else []
     await tell_unit(
-        work,
-        member,
-        by,
-        cast("list[RecordChange]", differences(before, row.particulars)),
-        valid_from,
+        work, member, by, cast("list[RecordChange]", what), valid_from if rows else None
     )
-    await register.enter((member, [ParticularsChanged(row)]))
+    await register.enter((member, [ParticularsChanged(row) for row in rows]))
 
 
 async def follow_handover(

@@ -54,7 +54,10 @@ class LockedRegister:
         contacts: list[Contact] = []
         for member, happened in entries:
             particulars = row_of(self._work.today, member.particulars).particulars
-            if any(isinstance(f, facts.PeriodOpened | facts.ParticularsChanged) for f in happened):
+            is_new = (
+                isinstance(f, facts.PeriodOpened | facts.ParticularsChanged) for f in happened
+            )
+            if particulars.contact_email and any(is_new):  # without an address, it gets letters
                 contacts.append(Contact(member_id=member.id, email=particulars.contact_email))
             for fact in happened:
                 event = announcement(member, fact, particulars, self._link(member))

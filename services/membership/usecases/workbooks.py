@@ -102,6 +102,6 @@ def _cell(value: object, data_type: str) -> Cell:
             return value.date()
         case date():
             return value
-        case int() | float() if value == int(value) and abs(value) < MOST_EXACT:
-            return int(value)
+        case int() | float() if abs(value) < MOST_EXACT:
+            return int(value) if value == int(value) else value
     return "" if value is None else NotText.NUMBER

@@ -159,8 +159,8 @@ async def add_letter(
     due_at: datetime,
     **whose: object,
 ) -> None:
-    """Write to ``address`` from ``due_at`` on, unless there is a letter with this ``id``. ``whose``: further columns."""
-    if await work.value(_HAS, id=id) is None:
+    """Write to ``address`` from ``due_at`` on, unless it is empty or there is a letter with this ``id``. ``whose``: further columns."""
+    if address and await work.value(_HAS, id=id) is None:
         row = {"id": id, "address": address, "texts": texts, "link": link, "due_at": due_at}
         await work.add(letters, row | whose)
         work.wakes.add(Topic.TIMERS)

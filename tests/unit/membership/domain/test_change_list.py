@@ -43,7 +43,6 @@ def test_columns_that_say_nothing_are_left_out() -> None:
         ([("id", "group", "group"), ("mem_1", "", "")], ["group: duplicate column"]),
         ([("id", "group"), ("mem_1", NotText.NUMBER)], ["group: a number, not text"]),
         ([("id", "sectors"), ("mem_1", "telepathy")], ["sectors: unknown value"]),
-        ([("id", "sectors"), ("mem_1", "")], ["sectors: missing"]),
         ([("id", "group"), ("mem_1",)], ["too few columns"]),
     ],
 )
