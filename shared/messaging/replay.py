@@ -23,7 +23,7 @@ GAP = timedelta(seconds=60)
 """How long to wait for a missing event before requesting it, and for a response before requesting it again."""
 
 _AGAIN = text(
-    f"""
+    """
     INSERT INTO outgoing_replays (asker, event_id, type, body)
     SELECT :asker, event_id, type,
            (CAST(body AS jsonb) || jsonb_build_object('follows', lpad(CAST(follows AS text), 12, '0')))
