@@ -14,7 +14,7 @@ from starlette.routing import Route
 from deploy.portal.api import Api, Refused, Visitor
 from deploy.portal.calendar import read_calendar
 from deploy.portal.choices import Choices
-from deploy.portal.figures import read_figures
+from deploy.portal.figures import read_figures, read_report
 from deploy.portal.file_names import with_ending
 from deploy.portal.lists import empty_list
 from deploy.portal.sheets import LETTERS, letters_of, name_of, read_sheet
@@ -55,6 +55,7 @@ class Files:
             "/{language}/calendar/{secret}.ics": self._calendar,
             "/{language}/proposals/{id}/receipt.json": self._receipt,
             "/{language}/figures.csv": self._figures,
+            "/{language}/report.xlsx": self._report,
             "/{language}/members.xlsx": self._empty_list,
         }
         return [Route(path, partial(self._serve, make)) for path, make in makers.items()]
@@ -110,6 +111,11 @@ class Files:
         """The figures for the board as a spreadsheet."""
         found = await read_figures(api, dict(request.query_params), words)
         return _saved(found, words.text("工作数据", "Figures for the board"), "csv")
+
+    async def _report(self, request: Request, api: Api, words: Words) -> Response:
+        """The yearly report to the authority."""
+        name, content = await read_report(api, dict(request.query_params), words)
+        return _saved(content, name, "xlsx")
 
 
 def as_letters(found: httpx.Response, words: Words) -> Response:

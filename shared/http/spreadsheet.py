@@ -2,7 +2,7 @@
 
 import csv
 import io
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from shared.kernel.names import FORMULA_STARTS
@@ -14,6 +14,9 @@ MOST_CHARACTERS = 32_767
 TEXT_FORMAT = "@"
 WIDTH = 24
 SHORTENED = "… [shortened: the CSV file has the whole text]"
+
+Table = tuple[Sequence[str], Iterable[Iterable[object]]]
+"""The header and the rows of a sheet."""
 
 CSV_RESPONSE: dict[int | str, dict[str, Any]] = {
     200: {"content": {CSV: {"schema": {"type": "string"}}}}
@@ -36,7 +39,12 @@ def _without_formula(cell: object) -> str:
 
 
 def as_xlsx(columns: Sequence[str], rows: Iterable[Iterable[object]], wide: int = 0) -> bytes:
-    """A workbook with a header. All cells but whole numbers are text, also identifiers of digits and what begins like a formula.
+    """A workbook with one sheet."""
+    return as_workbook({"Sheet": (columns, rows)}, wide)
+
+
+def as_workbook(sheets: Mapping[str, Table], wide: int = 0, width: int = WIDTH) -> bytes:
+    """``sheets``: by name. All cells but whole numbers are text, also identifiers of digits and what begins like a formula.
 
     ``wide``: the number of columns for people: wide enough to be read, and text for what they type, too.
     """
@@ -46,12 +54,8 @@ def as_xlsx(columns: Sequence[str], rows: Iterable[Iterable[object]], wide: int 
     from openpyxl.utils import get_column_letter  # noqa: PLC0415
 
     book = Workbook(write_only=True)
-    sheet = book.create_sheet()
-    for place in range(1, wide + 1):
-        column = sheet.column_dimensions[get_column_letter(place)]
-        column.number_format, column.width = TEXT_FORMAT, WIDTH
 
-    def cell(value: object) -> object:
+    def cell(sheet: Any, value: object) -> object:
         if value is None or value == "" or (type(value) is int):
             return value
         text = ILLEGAL_CHARACTERS_RE.sub("", str(value))
@@ -61,8 +65,13 @@ def as_xlsx(columns: Sequence[str], rows: Iterable[Iterable[object]], wide: int 
         made.data_type, made.number_format = "s", TEXT_FORMAT
         return made
 
-    for row in (columns, *rows):
-        sheet.append([cell(value) for value in row])
+    for name, (columns, rows) in sheets.items():
+        sheet = book.create_sheet(name)
+        for place in range(1, wide + 1):
+            column = sheet.column_dimensions[get_column_letter(place)]
+            column.number_format, column.width = TEXT_FORMAT, width
+        for row in (columns, *rows):
+            sheet.append([cell(sheet, value) for value in row])
     out = io.BytesIO()
     book.save(out)
     return out.getvalue()

@@ -57,6 +57,10 @@ async def list_movements(_: World) -> Request:
     return get("/v1/register/movements")
 
 
+async def list_reported_changes(_: World) -> Request:
+    return get("/v1/register/report?from_day=2000-01-01&to_day=2200-01-01", Who.SECRETARY)
+
+
 async def read_caller(_: World) -> Request:
     return get("/v1/register/caller", Who.STRANGER)
 
@@ -104,6 +108,7 @@ REGISTER_REQUESTS = (
     read_register,
     read_growth,
     list_movements,
+    list_reported_changes,
     read_caller,
     list_bulletins,
     read_bulletin,

@@ -5,6 +5,8 @@ import io
 from collections.abc import Awaitable, Callable, Mapping
 from urllib.parse import urljoin
 
+from openpyxl import load_workbook
+
 from tests.e2e.pages.convention import agree_as
 from tests.e2e.pages.visitor import Visitor
 from tests.support.association_requests import picture
@@ -186,3 +188,7 @@ async def read_the_figures(they: Visitor) -> None:
     rows = dict(csv.reader(io.StringIO(file)))
     assert int(rows["Circulars issued"]) > 0
     assert int(rows["Members"]) > 0
+    async with they.page.expect_download() as saved:
+        await they.page.get_by_role("link", name="so far").click()
+    book = load_workbook(io.BytesIO((await (await saved.value).path()).read_bytes()))
+    assert "北京新成员有限公司" in [row[1] for row in book["Joined"].values]

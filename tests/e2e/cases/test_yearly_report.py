@@ -1,0 +1,89 @@
+"""The yearly report names who joined, left and was renamed, as the register knows it now."""
+
+import io
+import re
+from datetime import date, timedelta
+from html import unescape
+from typing import Any
+
+import pytest
+from openpyxl import load_workbook
+
+from shared.kernel.actor import Role
+from tests.support.association import association
+from tests.support.reader import Reader
+from tests.support.topologies import Suite
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+EVER = "from_day=2000-01-01&to_day=2200-01-01"
+
+
+async def sheets(reader: Reader, address: str = f"/en/report.xlsx?{EVER}") -> dict[str, list[Any]]:
+    """The rows of each sheet, with the header."""
+    book = load_workbook(io.BytesIO(await reader.file(address)))
+    return {sheet.title: list(sheet.values) for sheet in book}
+
+
+async def rename(registrar: Reader, unit: str, name: str, day: object) -> None:
+    path = f"/v1/members/{unit}"
+    etag = (await registrar.api.ask("GET", path)).headers["etag"]
+    body = {"legal_name_zh": name, "valid_from": str(day)}
+    await registrar.api.ask("PATCH", path, body, headers={"If-Match": etag}, expect=200)
+
+
+async def test_the_authority_gets_the_names_beside_the_figures_but_no_reasons(suite: Suite) -> None:
+    async with association(suite, 2) as story:
+        for place, unit in enumerate(story.units):
+            await story.unit(place).post(f"/v1/members/{unit}/withdrawal", {})
+        await story.unit(1).ask("DELETE", f"/v1/members/{story.units[1]}/withdrawal", expect=200)
+        gone = await story.public().get(f"/v1/members/{story.units[0]}")
+    authority = Reader(suite, "authority", Role.AUTHORITY)
+    page = await authority.html("/figures", "zh")
+    last_year, this_year, _ = map(unescape, re.findall(r'href="(/zh/report[^"]+)"', page))
+    book = await sheets(authority, this_year)
+    row = tuple(
+        gone[name] for name in ("ceased_on", "legal_name_zh", "legal_name_en", "identifier")
+    )
+    assert book["退出的单位"] == [("日期", "中文名称", "英文名称", "统一社会信用代码"), row]
+    assert dict(book["数据"])["退出或终止"] == 1
+    assert (await sheets(authority, last_year))["退出的单位"][1:] == []
+    assert (await sheets(Reader(suite, "secretary", Role.SECRETARY)))["Left"][1:] == [row]
+    book = await sheets(Reader(suite, "both", Role.SECRETARY, Role.REGISTRAR))
+    assert book["Left"][1:] == [(*row, "withdrawal from the convention")]
+    assert dict(book["Figures"])["Joined"] == len(book["Joined"]) - 1 >= 2
+
+
+async def test_a_slip_in_a_name_and_a_plan_are_no_change_of_name(suite: Suite) -> None:
+    registrar = Reader(suite, "both", Role.SECRETARY, Role.REGISTRAR)
+    async with association(suite, 4) as story:
+        units = [await registrar.api.get(f"/v1/members/{unit}") for unit in story.units]
+    renamed, misspelt, restored, planning = units
+    today = date.fromisoformat((await registrar.api.get("/v1/register"))["as_of"])
+    for unit, name, day in (
+        (renamed, "错字有限公司", today),
+        (renamed, "新名有限公司", today),
+        (misspelt, "本名有限公司", misspelt["member_since"]),
+        (restored, "误改有限公司", today),
+        (restored, restored["legal_name_zh"], today),
+        (planning, "将来有限公司", today + timedelta(days=9)),
+    ):
+        await rename(registrar, unit["id"], name, day)
+    book = await sheets(registrar)
+    assert [row[:3] for row in book["Renamed"][1:]] == [
+        (str(today), renamed["legal_name_zh"], "新名有限公司")
+    ]
+    joined = {row[3]: row[1] for row in book["Joined"]}
+    assert joined[misspelt["identifier"]] == "本名有限公司"
+    assert joined[renamed["identifier"]] == renamed["legal_name_zh"]
+
+
+async def test_a_corrected_first_day_moves_a_unit_to_that_year(suite: Suite) -> None:
+    first, second = (Reader(suite, sub, Role.REGISTRAR) for sub in ("first", "second"))
+    async with association(suite, 1) as story:
+        path = f"/v1/members/{story.units[0]}"
+    unit = await first.api.get(path)
+    await first.api.act(unit, "correction", {"member_since": "2001-06-01", "evidence": "登记表"})
+    await second.api.act(unit, "correction-confirmation")
+    book = await sheets(Reader(suite, "secretary", Role.SECRETARY))
+    assert [row[0] for row in book["Joined"] if unit["identifier"] in row] == ["2001-06-01"]
