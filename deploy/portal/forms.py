@@ -18,6 +18,7 @@ from starlette.datastructures import FormData, UploadFile
 
 from deploy.portal.api import Answer, Api, Refused
 from deploy.portal.by_hand import completed, unanswered, without_address
+from deploy.portal.receivers import SomeHaveLeft, with_known_ids, with_receivers
 from deploy.portal.schema import YES_OR_NO, Calls, Field
 from deploy.portal.words import Words
 from shared.kernel.names import comparable, without_unseen
@@ -52,8 +53,8 @@ class Question:
 class Forms:
     """Sends a form as one visitor. ``zone``: times in forms are in this time zone.
 
-    If the form is refused, its page shows ``questions``, by the text that was typed, and ``uploaded``: the documents of each
-    field. ``call``: the operation of the latest form. ``by_mail``: True if people sign in by e-mail.
+    If the form is refused, its page shows ``questions``, by the text that was typed, and ``uploaded``: the documents or the remaining
+    receivers of each field. ``call``: the operation of the latest form. ``by_mail``: True if people sign in by e-mail.
     """
 
     def __init__(self, api: Api, calls: Calls, zone: ZoneInfo, *, by_mail: bool = False) -> None:
@@ -73,6 +74,11 @@ class Forms:
         if operation is None:
             raise Refused(404, {"title": "没有此操作。There is no such action."})
         self.call = operation.call
+        try:
+            form = await with_receivers(self.api, form, Words(self.api.language, self._zone))
+        except SomeHaveLeft as some:
+            self.uploaded |= some.rest
+            raise
         form = completed(self.call, form)
         query = {field.name: await self._value(field, form) for field in operation.query}
         headers = {"Idempotency-Key": str(form["key"])} if form.get("key") else {}
@@ -128,6 +134,7 @@ class Forms:
         if field.kind in ("many", "lines", "members"):
             lines = [line.strip() for text in texts for line in text.splitlines() if line.strip()]
             if field.kind == "members":
+                lines = await with_known_ids(self.api, lines)
                 lines = [await self._member(line, form) for line in lines]
             is_needed = field.required and not field.nullable
             return lines or ([] if is_needed else self._empty(field))

@@ -16,7 +16,7 @@ from starlette.types import Receive, Scope
 
 from shared.db.files import Upload
 from shared.http.problems import BodyTooLarge, BodyTooSlow, MediaTypeUnsupported
-from shared.http.strict import parse_json
+from shared.http.strict import MAX_ITEMS, parse_json
 
 IGNORED = "Gongyue-Ignored"
 BODY_BYTES = 64 * 1024
@@ -32,11 +32,13 @@ class BodyRule:
     """Which body a route accepts. Name it in the ``dependencies`` of the route or its router; ``WorkRoute`` applies it.
 
     ``limit``: the maximum size in bytes. ``media_types``: empty for any. ``spooled``: the handler gets it as ``CurrentUpload``.
+    ``items``: the longest list in JSON.
     """
 
     limit: int = BODY_BYTES
     media_types: Sequence[str] = (JSON,)
     spooled: bool = False
+    items: int = MAX_ITEMS
 
     @property
     def is_json(self) -> bool:
@@ -56,9 +58,9 @@ class LimitedRequest(Request):
     Windows programs begin it with a byte order mark, which is left out.
     """
 
-    def __init__(self, scope: Scope, receive: Receive, limit: int) -> None:
+    def __init__(self, scope: Scope, receive: Receive, rule: BodyRule) -> None:
         super().__init__(scope, receive)
-        self._limit = limit
+        self._limit, self._items = rule.limit, rule.items
         self._bytes: bytes | None = None
         self._values: list[Any] = []  # the parsed body, which can be None
         self.ignored = ""
@@ -70,7 +72,8 @@ class LimitedRequest(Request):
 
     async def json(self) -> Any:
         if not self._values:
-            self._values.append(parse_json((await self.body()).removeprefix(codecs.BOM_UTF8)))
+            body = (await self.body()).removeprefix(codecs.BOM_UTF8)
+            self._values.append(parse_json(body, max_items=self._items))
         return self._values[0]
 
     async def spool(self) -> Upload:
@@ -116,7 +119,7 @@ async def read_body(
     request: Request, rule: BodyRule, *, has_model: bool
 ) -> AsyncIterator[LimitedRequest]:
     """The request with its body, which was read and checked. ``has_model``: the handler has a parameter for it."""
-    read = LimitedRequest(request.scope, request.receive, rule.limit)
+    read = LimitedRequest(request.scope, request.receive, rule)
     if rule.spooled:
         upload = read.state.upload = await read.spool()
         with upload.file:

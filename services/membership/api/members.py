@@ -49,6 +49,13 @@ COLUMNS = (
     *("legal_representative", "contact_email", "contact_phone", "unreachable", "group", "version"),
 )
 
+Function = Annotated[
+    Line | None,
+    Query(
+        description="Only for registrars and secretaries: members with this function in any spelling, also among several."
+    ),
+]
+
 
 @router.get(
     "",
@@ -86,6 +93,7 @@ async def list_members(
             " sector or a legal representative."
         ),
     ] = None,
+    function: Function = None,
     status: Annotated[MembershipStatus, Query()] = MembershipStatus.MEMBER,
     sort: Annotated[MemberOrder, Query()] = MemberOrder.OLDEST_ENTRY,
 ) -> MembersOut:
@@ -95,7 +103,7 @@ async def list_members(
     is_registrar = desk.actor.has(Role.REGISTRAR)
     if (awaits_registrar or represented is not None) and not is_registrar:
         raise RoleMissing
-    if lacks and not desk.is_officer:
+    if (lacks or function) and not desk.is_officer:
         raise RoleMissing
     shape: dict[str, Any] = {
         "q": q is not None,
@@ -106,8 +114,14 @@ async def list_members(
         "with_people": is_registrar,
         "with_extras": desk.is_officer,
         "lacks": lacks,
+        "function": function is not None,
     }
-    wanted: dict[str, Any] = {"day": as_of, "sector": sector, "words": words_of(q)}
+    wanted: dict[str, Any] = {
+        "day": as_of,
+        "sector": sector,
+        "function": function,
+        "words": words_of(q),
+    }
     page = await pager.page(
         desk.reading, queries.register_of(**shape, order=sort), desk.listed_member, **wanted
     )

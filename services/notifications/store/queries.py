@@ -268,6 +268,7 @@ _CIRCULAR_FILTERS: Mapping[str, Any] = {
     "status": circulars.c.status == bindparam("status"),
     "category": func.json_extract_path_text(circulars.c.content, "category")
     == bindparam("category"),
+    "to_named": circulars.c.member_ids != [],
     "q": is_sought(circulars),
     "reader": and_(
         circulars.c.status == CircularStatus.ISSUED,

@@ -26,6 +26,8 @@ from shared.http.strict import Body, Choice, Day, Flag, Line, LongProse, Moment,
 from shared.http.views import URL, DeadlineOut, View, sent, shown
 from shared.kernel.actor import Actor, Role
 
+MOST_NAMED = 10_000
+
 
 class Title(Body):
     """A title of one line in Chinese, with an optional English translation."""
@@ -70,11 +72,11 @@ def each_once(ids: Sequence[str]) -> Sequence[str]:
 
 
 class ToMembers(Body):
-    """The named members: at most 1,000, each only once."""
+    """The named members: at most 10,000, each only once."""
 
     kind: Literal["members"]
     members: Annotated[
-        list[MemberId], Field(min_length=1, max_length=1000), AfterValidator(each_once)
+        list[MemberId], Field(min_length=1, max_length=MOST_NAMED), AfterValidator(each_once)
     ]
 
     def audience(self) -> Audience:

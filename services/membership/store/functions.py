@@ -1,0 +1,45 @@
+"""Functions in the association, such as the council. The office types them freely, and a unit can have several in one cell."""
+
+from typing import Any
+
+from sqlalchemy import Text, bindparam, func, select
+
+from services.membership.store.tables import extras, members, periods
+
+BETWEEN = r"[;；,，、/／|｜\t\r\n]|兼任?(?!职)"
+"""What stands between two functions. A space does not: it also stands inside of one."""
+
+
+def _same(function: Any) -> Any:
+    """SQL: what all spellings of a function have in common. Lists say 理事 and 理事单位 for the same."""
+    return func.regexp_replace(func.searchable(function), "(?<=.)单位$", "")
+
+
+_parts = (
+    select(extras.c.member_id, func.regexp_split_to_table(extras.c.text, BETWEEN).label("text"))
+    .where(extras.c.name == "function")
+    .subquery()
+).c
+_held = select(
+    _parts.member_id,
+    func.btrim(_parts.text, " \u3000", type_=Text).label("text"),
+    _same(_parts.text).label("same"),
+).subquery()
+
+HAS_FUNCTION = members.c.id.in_(
+    select(_held.c.member_id).where(
+        _held.c.same == select(_same(bindparam("function", type_=Text))).scalar_subquery()
+    )
+)
+"""SQL condition: a row of ``members`` has the parameter ``function``."""
+
+_count = func.count(_held.c.member_id.distinct())
+FUNCTIONS = (
+    select(func.mode().within_group(_held.c.text).label("function"), _count.label("members_count"))
+    .select_from(_held)
+    .join(periods, periods.c.member_id == _held.c.member_id)
+    .where(periods.c.ending_id.is_(None), _held.c.same != "")
+    .group_by(_held.c.same)
+    .order_by(_count, _held.c.same)
+)
+"""The functions that members have, each in its most usual spelling. The rarest is first, which is mostly the highest."""
