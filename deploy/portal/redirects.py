@@ -5,6 +5,8 @@ The redirects name only the path. Starlette's own ones name the host in the requ
 
 from collections.abc import Sequence
 from difflib import get_close_matches
+from functools import partial
+from urllib.parse import quote
 
 from starlette.datastructures import Headers
 from starlette.requests import Request
@@ -19,8 +21,9 @@ ELSEWHERE = {
     "/convention/translations": "/convention",
     "/cases-agenda": "/agenda",
     "/notifications-agenda": "/agenda",
+    "/members/{id}/representatives/{representative}": "/members/{id}",
 }
-"""Where a notice is about a list of the API that has no page of its own, and the page that shows it."""
+"""Where a notice or an agenda is about something in the API that has no page of its own, and the page that shows it."""
 
 OF_THE_API = ("v1", "operations", "openapi", "issuer")
 """The first parts of the addresses for programs. These get a problem document, also in a browser."""
@@ -45,7 +48,7 @@ def in_both_languages(pages: Sequence[BaseRoute], missing: BaseRoute) -> list[Ba
     ``missing``: answers all other addresses there.
     """
     slash = Route("/{path:path}/", _to_other_form)
-    others = [Route(path, _to_page_elsewhere) for path in ELSEWHERE]
+    others = [Route(path, partial(_to_page_elsewhere, page)) for path, page in ELSEWHERE.items()]
     inner = Router([*pages, *others, slash, missing], redirect_slashes=False)
     homes = [Route(f"/{language}", _to_other_form) for language in LANGUAGES]
     mounts = [Mount(f"/{language}", inner) for language in LANGUAGES]
@@ -77,6 +80,6 @@ async def _to_other_form(request: Request) -> Response:
     return RedirectResponse(f"{other}?{query}" if query else other)
 
 
-async def _to_page_elsewhere(request: Request) -> Response:
-    language, path = request.url.path[:3], request.url.path[3:]
-    return RedirectResponse(f"{language}{ELSEWHERE[path]}")
+async def _to_page_elsewhere(page: str, request: Request) -> Response:
+    parts = {name: quote(value) for name, value in request.path_params.items()}
+    return RedirectResponse(request.url.path[:3] + page.format_map(parts))

@@ -46,6 +46,11 @@ async def test_a_slash_too_many_leads_to_the_page(typed: str, page: str) -> None
     assert (await ask(typed)).headers["location"] == page
 
 
+async def test_a_mandate_on_an_agenda_leads_to_its_member() -> None:
+    answer = await ask("/zh/members/mem_1/representatives/rep_2")
+    assert answer.headers["location"] == "/zh/members/mem_1"
+
+
 @pytest.mark.parametrize("type_", ANNOUNCED, ids=lambda type_: type_.type)
 async def test_what_a_notice_is_about_has_a_page(type_: type[Event]) -> None:
     link = urlsplit(announcement_of(announced(type_, f"mem_{'0' * 32}"), ZONE).link)
