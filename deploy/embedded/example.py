@@ -10,6 +10,7 @@ from deploy.embedded.association import NO_CONFLICT, Association
 from deploy.embedded.caller import Caller, path_of
 from deploy.embedded.demo import Demo
 from deploy.embedded.enforcing import Enforcing
+from deploy.embedded.meeting import invite
 from deploy.embedded.member_list import invented_member_list
 from shared.kernel.actor import Role
 
@@ -119,6 +120,7 @@ class Example(Demo):
             await self._mediate_up_to_an_offer()
             await self._report_and_petition()
             application = await self._apply_and_correct()
+            await invite(self._secretary, [self._representatives[u] for u in self._units[-6:]])
             await self._send_a_circular()
             await self._read_the_notices()
         return {

@@ -26,7 +26,8 @@ def completed(call: str, form: FormData) -> FormData:
         dropped = {f"{ACCOUNT}.sub", f"{ACCOUNT}.issuer"}
     elif template == "forms/circular":
         dropped = {f"audience.{kind}" for kind in AUDIENCES if kind != form.get("audience.kind")}
-        dropped |= set() if form.get("acknowledgement_required") else {"acknowledge_by"}
+        has_last_day = form.get("acknowledgement_required") or _text(form, "reply_slip")
+        dropped |= set() if has_last_day else {"acknowledge_by"}
     elif call == "POST interpretations" and SHORT_FORM in form:
         added = text_of_change(form)
     dropped |= added.keys()

@@ -1,5 +1,6 @@
 """Serves what people download: documents, spreadsheets, receipts and calendars."""
 
+import asyncio
 from codecs import BOM_UTF8
 from collections.abc import Awaitable, Callable
 from functools import partial
@@ -17,6 +18,9 @@ from deploy.portal.choices import Choices
 from deploy.portal.figures import read_figures, read_report
 from deploy.portal.file_names import with_ending
 from deploy.portal.lists import empty_list
+from deploy.portal.pages import REPLIES
+from deploy.portal.reading import read
+from deploy.portal.replies import workbook_of
 from deploy.portal.sheets import LETTERS, letters_of, name_of, read_sheet
 from deploy.portal.sign_in import SignIn
 from deploy.portal.words import Words
@@ -52,6 +56,7 @@ class Files:
             "/files/{path:path}": self._file,
             "/{language}/sheets/{path:path}.csv": partial(self._sheet, "csv"),
             "/{language}/sheets/{path:path}.xlsx": partial(self._sheet, "xlsx"),
+            "/{language}/notices/{id}/replies.xlsx": self._replies,
             "/{language}/calendar/{secret}.ics": self._calendar,
             "/{language}/proposals/{id}/receipt.json": self._receipt,
             "/{language}/figures.csv": self._figures,
@@ -90,6 +95,12 @@ class Files:
         words = Words(api.language, self._zone, own)
         content = await read_sheet(api, path, dict(request.query_params), words, ending)
         return _saved(content, await name_of(api, path, words), ending)
+
+    async def _replies(self, request: Request, api: Api, words: Words) -> Response:
+        """What members replied to a circular."""
+        slip = (await read(REPLIES, api, {**request.path_params, "query": ""}))["slip"]
+        name = f"{words.plain('reply_slip')} {slip['number'] or ''}".strip()
+        return _saved(await asyncio.to_thread(workbook_of, slip, words), name, "xlsx")
 
     async def _receipt(self, request: Request, api: Api, _: Words) -> Response:
         """The receipt of the vote that counts, as ``gongyue verify`` reads it."""

@@ -100,10 +100,18 @@ def mistakes_in(problem: Mapping[str, Any]) -> dict[str, str]:
     """
     places = ((e.get("pointer", e.get("parameter")), e) for e in problem.get("errors") or ())
     return {
-        re.sub(r"/\d+$", "", place).strip("/").replace("/", "."): error["message"]
+        _field_at(place): error["message"]
         for place, error in places
         if place is not None and error.get("message")
     }
+
+
+def _field_at(place: str) -> str:
+    """The questions of a reply slip are fields whose names can have any character."""
+    if place.startswith("answers."):
+        return place
+    path = re.sub(r"/\d+$", "", place).strip("/").replace("/", ".")
+    return path.replace("~1", "/").replace("~0", "~")
 
 
 def fields_of(item: Mapping[str, Any]) -> dict[str, Any]:

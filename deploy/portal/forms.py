@@ -19,6 +19,7 @@ from starlette.datastructures import FormData, UploadFile
 from deploy.portal.api import Answer, Api, Refused
 from deploy.portal.by_hand import completed, unanswered, without_address
 from deploy.portal.receivers import SomeHaveLeft, with_known_ids, with_receivers
+from deploy.portal.replies import REPLYING, answers_in
 from deploy.portal.schema import YES_OR_NO, Calls, Field
 from deploy.portal.words import Words
 from shared.kernel.names import comparable, without_unseen
@@ -90,6 +91,8 @@ class Forms:
             if isinstance(file, UploadFile):
                 headers["Content-Type"] = ANY_FILE
                 request["content"] = await file.read()
+        elif self.call in REPLYING:
+            request["json"] = await answers_in(form, self.api, path, self.uploaded)
         elif operation.body is not None:
             body = await self._value(operation.body, form)
             if body is not MISSING:
@@ -161,7 +164,8 @@ class Forms:
 
     @staticmethod
     def _empty(field: Field) -> Any:
-        return None if field.required and field.nullable else MISSING
+        is_kept_if_left_out = field.name == "reply_slip"
+        return None if (field.required or is_kept_if_left_out) and field.nullable else MISSING
 
     async def _member(self, text: str, form: FormData) -> str:
         """The id of the unit that is meant. Empty if the visitor must choose it first.

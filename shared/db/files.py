@@ -4,13 +4,31 @@ Each service keeps the chunks of its files in a table of its own, with the colum
 uploads and downloads need little memory.
 """
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cache
 from typing import IO, Any
 
-from sqlalchemy import Select, Table, bindparam, select
+from sqlalchemy import (
+    Column,
+    Delete,
+    ForeignKey,
+    Integer,
+    LargeBinary,
+    MetaData,
+    Row,
+    Select,
+    String,
+    Table,
+    bindparam,
+    delete,
+    select,
+)
 
+from shared.db.base import IdText, Instant
 from shared.db.work import Reading, Work
+from shared.kernel.errors import NotFound
+from shared.kernel.ids import new_id
 
 CHUNK_BYTES = 512 * 1024
 
@@ -45,3 +63,69 @@ async def find_chunk(
     """One chunk of a document. None after the last one."""
     data: bytes | None = await reading.value(_chunk(chunks), id=document_id, number=number)
     return data
+
+
+@cache
+def _owned(documents: Table, by: frozenset[str]) -> Select[Any]:
+    conditions = (documents.c[name] == bindparam(name) for name in sorted(by))
+    return select(documents).where(*conditions).order_by(documents.c.id)
+
+
+@cache
+def _deletion(documents: Table) -> Delete:
+    return delete(documents).where(documents.c.id == bindparam("document_id"))
+
+
+@dataclass(frozen=True, slots=True)
+class Shelf:
+    """Files with a title, in two tables. ``owner`` are the columns of ``documents`` that say to what a file belongs."""
+
+    documents: Table
+    chunks: Table
+
+    async def add(self, work: Work, title: str, upload: Upload, **owner: Any) -> Row[Any]:
+        """Store a file. Returns its row."""
+        id = new_id("doc")
+        about = {"title": title, "size": upload.size, "sha256": upload.sha256}
+        await work.add(self.documents, {"id": id, "uploaded_at": work.now, **about, **owner})
+        await write_file(work, self.chunks, id, upload.file)
+        return await self.get(work, id)
+
+    async def all(self, reading: Reading, **owner: str) -> Sequence[Row[Any]]:
+        """The rows of the files of ``owner``, oldest first."""
+        return await reading.rows(_owned(self.documents, frozenset(owner)), **owner)
+
+    async def get(self, reading: Reading, id: str, **owner: str) -> Row[Any]:
+        """The row of a file. Raises NotFound, also if it is not that of ``owner``."""
+        rows = await self.all(reading, id=id, **owner)
+        if not rows:
+            raise NotFound
+        return rows[0]
+
+    async def delete(self, work: Work, id: str, **owner: str) -> None:
+        """Delete a file. Raises NotFound."""
+        await self.get(work, id, **owner)
+        await work.run(_deletion(self.documents), document_id=id)
+
+
+def new_shelf(metadata: MetaData, name: str, *owner: Column[Any]) -> Shelf:
+    """Declare the tables ``<name>_documents`` and ``<name>_chunks``."""
+    documents = Table(
+        f"{name}_documents",
+        metadata,
+        Column("id", IdText, primary_key=True),
+        *owner,
+        Column("title", String(200), nullable=False),
+        Column("size", Integer, nullable=False),
+        Column("sha256", String(64), nullable=False),
+        Column("uploaded_at", Instant, nullable=False),
+    )
+    document = ForeignKey(documents.c.id, ondelete="CASCADE")
+    chunks = Table(
+        f"{name}_chunks",
+        metadata,
+        Column("document_id", IdText, document, primary_key=True),
+        Column("number", Integer, primary_key=True, autoincrement=False),
+        Column("data", LargeBinary, nullable=False),
+    )
+    return Shelf(documents, chunks)

@@ -53,9 +53,11 @@ class Reader:
         form = {"act": act, **fields}
         return await self._http.post(f"/en{path}", data=form, headers=self._headers)
 
-    async def upload(self, path: str, act: str, file: bytes, **fields: Any) -> httpx.Response:
-        """Send the form of ``act`` with a file."""
-        form, files = {"act": act, **fields}, {"file": ("file", file)}
+    async def upload(
+        self, path: str, act: str, file: bytes, at: str = "file", **fields: Any
+    ) -> httpx.Response:
+        """Send the form of ``act`` with a file. ``at``: the name of its field, and its own."""
+        form, files = {"act": act, **fields}, {at: (at, file)}
         return await self._http.post(f"/en{path}", data=form, files=files, headers=self._headers)
 
     async def done(self, path: str, act: str, **fields: Any) -> str:

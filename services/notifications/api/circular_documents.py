@@ -9,7 +9,7 @@ from services.notifications.api.desk import CurrentDesk
 from services.notifications.domain.blocking import check_not_blocked
 from services.notifications.store import circular_documents as store
 from services.notifications.store import queries
-from services.notifications.store.tables import circular_chunks
+from services.notifications.store.tables import CIRCULAR_FILES
 from services.notifications.usecases import circulars as usecases
 from shared.http.access import role
 from shared.http.bodies import BodyRule, CurrentUpload
@@ -101,8 +101,8 @@ async def download_circular_document(
     """For everyone who can read the circular."""
     circular = await queries.get_circular(desk.reading, circular_id, desk.actor)
     check_not_blocked(circular.blocked, id)
-    row = await store.get_document(desk.reading, circular_id, id)
-    return download(request.app.state.database, circular_chunks, id, row.size, row.title)
+    row = await CIRCULAR_FILES.get(desk.reading, id, circular_id=circular_id)
+    return download(request.app.state.database, CIRCULAR_FILES.chunks, id, row.size, row.title)
 
 
 @router.delete(

@@ -32,6 +32,8 @@ from services.notifications.domain.notice import (
     Wording,
 )
 from services.notifications.domain.numbering import Number
+from services.notifications.domain.reply import with_questions
+from services.notifications.domain.reply_slip import Question, questions_of
 from shared.kernel.actor import Subject
 from shared.kernel.lifecycle import NotAllowedNow
 from shared.kernel.rulebook import Rulebook
@@ -90,6 +92,7 @@ class Preview:
     acknowledge_by: Deadline | None
     register_version: int
     reach: int
+    questions: tuple[Question, ...] | None = None
 
 
 @dataclass(slots=True)
@@ -100,7 +103,8 @@ class Circular:
     scheduled issue failed and the circular became a draft again. ``corrects``, ``corrects_number``, ``corrects_of``: the
     circular that this one corrects, and the day of its issue. ``correction_id``: the circular that corrects this one, also while it is a draft.
     ``corrected_by``: the same, but only after the correction is issued. ``remind_on``: the day of the next reminder to
-    members that have not acknowledged it.
+    members that have not acknowledged it. ``reply_slip``: its questions as the secretary wrote them. They are no part of
+    ``content``, because earlier releases would drop them when they save it.
     """
 
     id: str
@@ -122,6 +126,7 @@ class Circular:
     corrected_by: str | None = None
     remind_on: date | None = None
     blocked: tuple[Block, ...] = ()
+    reply_slip: str | None = None
 
     def open_to(self, capacities: Set[str]) -> list[str]:
         """What a caller with ``capacities`` can do with it now."""
@@ -153,7 +158,8 @@ class Circular:
     @property
     def notice_body(self) -> Wording:
         """The text of its notice. A correction begins with what was wrong."""
-        body, mistake = self.content.body, self.content.mistake
+        body = with_questions(self.content.body, questions_of(self.reply_slip))
+        mistake = self.content.mistake
         if mistake is None:
             return body
         en = body.en and f"What was wrong: {mistake}\n\n{body.en}"
@@ -184,6 +190,12 @@ class Circular:
             content, mistake=self.corrects and (content.mistake or self.content.mistake)
         )
         self._change(status, now)
+
+    def ask(self, slip: str | None) -> None:
+        """Give the draft a reply slip, or none. Its last day and its reminders are those of the acknowledgement."""
+        self.reply_slip = slip if questions_of(slip) else None
+        if self.reply_slip:
+            self.content = replace(self.content, acknowledgement_required=True)
 
     def schedule(self, issue_at: datetime, by: Subject, now: datetime) -> None:
         """Schedule or reschedule its issue. Raises IssueTimeNotAhead if ``issue_at`` is not in the future."""
@@ -260,6 +272,7 @@ class Circular:
             register_head=roster.register_head,
             issued_at=now,
             acknowledge_by=deadline,
+            questions=questions_of(self.reply_slip),
         )
 
     def preview(
@@ -273,6 +286,7 @@ class Circular:
             self.deadline_from(rulebook, today),
             register_version,
             reach,
+            questions_of(self.reply_slip),
         )
 
     def check_days(self, issued_on: date) -> None:
@@ -297,6 +311,7 @@ class Circular:
             replace(self.content, acknowledge_by=None, mistake=mistake),
             created_at=now,
             updated_at=now,
+            reply_slip=self.reply_slip,
             corrects=self.id,
             corrects_number=self.number,
             corrects_of=self.issued_at and civil_day(self.issued_at, zone),
@@ -324,13 +339,13 @@ class Circular:
         self._change(CIRCULAR.after(self.status, CircularAction.BLOCKING), now)
 
     def block_text(self, reasons: str, now: datetime) -> None:
-        """Erase its text. Nobody is reminded of it, and it is not issued by itself."""
+        """Erase its text and its reply slip. Nobody is reminded of it, and it is not issued by itself."""
         if self.status is CircularStatus.SCHEDULED:
             self.unschedule(now, refused=ContentBlocked.code)
         # Once it is issued, what a correction says of the mistake is a part of its text.
         mistake = None if self.issued_at else self.content.mistake
         self.content = replace(self.content, body=instead_of_text(reasons), mistake=mistake)
-        self.remind_on = None
+        self.remind_on = self.reply_slip = None
         self._change(self.status, now)
 
     def note_block(self, block: Block) -> None:
@@ -341,7 +356,7 @@ class Circular:
 
     def deadline_from(self, rulebook: Rulebook, today: date) -> Deadline | None:
         """The last day for acknowledgements if it is issued ``today``. None if it needs none."""
-        if not self.content.acknowledgement_required:
+        if not (self.content.acknowledgement_required or self.reply_slip):
             return None
         last_day = self.content.acknowledge_by or rulebook.last_day(ACKNOWLEDGEMENT_TERM, today)
         return Deadline(last_day, rulebook.basis(ACKNOWLEDGEMENT_TERM))

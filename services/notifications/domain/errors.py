@@ -131,6 +131,48 @@ class NoAcknowledgementAsked(Conflict):
     title = Text("该通知无需签收", "No acknowledgement is required")
 
 
+class NoReplyAsked(Conflict):
+    """The notice has no reply slip."""
+
+    zh = "该通知没有回执。"
+    title = Text("该通知没有回执", "The notice has no reply slip")
+
+
+class ReplyFixed(Conflict):
+    """The last day is over, so only the secretary can change the reply."""
+
+    zh = "回执期限已过，如需更改，请与秘书处联系。"
+    title = Text("回执期限已过", "The last day for changes is over")
+
+
+class ReplyToCorrected(Conflict):
+    """The circular was corrected. Reply to the notice of its correction."""
+
+    zh = "该通函已被更正，请在更正通函的通知中填写回执。"
+    title = Text("请在更正通函中填写回执", "Reply to the correction")
+
+
+class ReplyIncorrect(Invalid):
+    """The reply does not fit the reply slip. ``errors`` lists the places."""
+
+    zh = "填写的内容与回执不符，详见 ``errors``。"
+    title = Text("回执填写有误", "The reply does not fit the reply slip")
+    reasons: ClassVar = {
+        "answer_missing": Text("请回答此问题。", "Answer this question."),
+        "not_a_choice": Text("请从所列选项中选择。", "Choose one of the options."),
+        "not_a_number": Text("请填写整数，例如 2。", "Type a whole number, such as 2."),
+        "not_a_file": Text("请重新上传此文件。", "Upload this file again."),
+        "question_unknown": Text("回执中没有此问题。", "The reply slip has no such question."),
+    }
+
+
+class TooManyReplyFiles(Conflict):
+    """This reply takes at most ``most`` files. Sending it deletes those that it does not name."""
+
+    zh = "此回执最多接收 ``most`` 个文件。提交回执后，未用到的文件即被删除。"
+    title = Text("回执的文件过多", "The reply has too many files")
+
+
 class RosterBehind(NotFound):
     """A notice needs a register version that this service has not received yet. It is issued when that has arrived."""
 

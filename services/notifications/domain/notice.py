@@ -6,6 +6,7 @@ from enum import StrEnum
 
 from services.notifications.domain.errors import NoAcknowledgementAsked
 from services.notifications.domain.lifecycle import NOTICE, NoticeAction, NoticeStatus
+from services.notifications.domain.reply_slip import Question
 from shared.kernel.actor import Role, Subject
 from shared.kernel.rulebook import Basis
 
@@ -101,7 +102,7 @@ class Notice:
     ``kind``: the type of the event. ``about_id``: the id of the object concerned. ``link``: the path of that object.
     ``occasion``: the id of the event, since each event gives one notice; empty for a circular. ``number``: see ``numbering``.
     ``register_version``: the version that determines the addressees. ``register_head``: the chain hash of that version.
-    ``acknowledge_by``: None if no acknowledgement is required.
+    ``acknowledge_by``: None if no acknowledgement is required. ``questions``: those of its reply slip, None without one.
     """
 
     id: str
@@ -118,6 +119,7 @@ class Notice:
     issued_at: datetime
     occasion: str = ""
     acknowledge_by: Deadline | None = None
+    questions: tuple[Question, ...] | None = None
 
 
 @dataclass(slots=True)

@@ -4,7 +4,20 @@ from enum import StrEnum
 from functools import cache
 from typing import Any
 
-from sqlalchemy import ARRAY, Select, Text, and_, any_, bindparam, case, exists, func, select, true
+from sqlalchemy import (
+    ARRAY,
+    Select,
+    Text,
+    and_,
+    any_,
+    bindparam,
+    case,
+    exists,
+    func,
+    or_,
+    select,
+    true,
+)
 
 from services.notifications.domain.circular import check_reaches
 from services.notifications.domain.endpoint import MAILTO
@@ -12,6 +25,7 @@ from services.notifications.domain.lifecycle import DeliveryStatus
 from services.notifications.domain.notice import MEMBER_AUDIENCES, AudienceKind
 from services.notifications.store.audiences import WATERMARK, addressees_of, number_of, owes
 from services.notifications.store.email_tables import letters
+from services.notifications.store.reply_tables import replies
 from services.notifications.store.searching import is_sought
 from services.notifications.store.tables import (
     notice_readings,
@@ -20,12 +34,16 @@ from services.notifications.store.tables import (
     webhook_endpoints,
     webhook_messages,
 )
+from shared.db.roster import roster_periods
 from shared.db.work import Reading
 from shared.kernel.errors import NotFound
 
 
 class Acknowledgements(StrEnum):
-    """Selects addressees of a notice by whether they have acknowledged it. Units that have left since owe nothing."""
+    """Selects addressees of a notice by whether they have acknowledged it. Units that have left since owe nothing.
+
+    With a reply slip, a unit is also outstanding until it has replied.
+    """
 
     OUTSTANDING = "outstanding"
     ACKNOWLEDGED = "acknowledged"
@@ -49,15 +67,24 @@ def issued_notices(filters: frozenset[str]) -> Select[Any]:
     return select(notices).where(_SHOWN, *chosen).order_by(*order)
 
 
-def _outstanding(kind: AudienceKind) -> Select[Any]:
-    named = addressees_of(kind, _BY_ID)
-    member_id = named.selected_columns[0]
+def _has_replied(member_id: Any) -> Any:
+    """SQL: true if a member has filled in the reply slip of a notice, or there is none. Its system may only acknowledge."""
+    own = exists().where(replies.c.notice_id == notices.c.id, replies.c.member_id == member_id)
+    return or_(notices.c.questions.is_(None), own.correlate_except(replies))
+
+
+def _is_outstanding(member_id: Any) -> Any:
     has_acknowledged = exists().where(
         notice_readings.c.notice_id == notices.c.id,
         notice_readings.c.member_id == member_id,
         notice_readings.c.acknowledged_at.is_not(None),
     )
-    return named.where(~has_acknowledged, owes(member_id))
+    return and_(or_(~has_acknowledged, ~_has_replied(member_id)), owes(member_id))
+
+
+def _outstanding(kind: AudienceKind) -> Select[Any]:
+    named = addressees_of(kind, _BY_ID)
+    return named.where(_is_outstanding(named.selected_columns[0]))
 
 
 _ISSUED = select(
@@ -144,7 +171,20 @@ def addressees(kind: AudienceKind, which: Acknowledgements) -> Select[Any]:
         .order_by(member_id)
     )
     if which is Acknowledgements.OUTSTANDING:
-        return statement.where(acknowledged_at.is_(None), owes(member_id))
+        return statement.where(
+            or_(acknowledged_at.is_(None), ~_has_replied(member_id)), owes(member_id)
+        )
     if which is Acknowledgements.ACKNOWLEDGED:
         return statement.where(acknowledged_at.is_not(None))
     return statement
+
+
+@cache
+def with_replies(kind: AudienceKind) -> Select[Any]:
+    """Select the addressees of the notice ``id``, with their names at its issue and their replies."""
+    named = addressees_of(kind, _BY_ID)
+    member_id, now = named.selected_columns[0], roster_periods.alias("present")
+    is_member = exists().where(now.c.member_id == member_id, now.c.left_version.is_(None))
+    own = and_(replies.c.notice_id == notices.c.id, replies.c.member_id == member_id)
+    states = (~is_member).label("has_left"), _is_outstanding(member_id).label("is_outstanding")
+    return named.add_columns(*states, replies.c.reply).outerjoin(replies, own).order_by(member_id)

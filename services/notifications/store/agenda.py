@@ -33,11 +33,11 @@ _REMIND_ON = (
     .scalar_subquery()
     .label("remind_on")
 )
-_UNACKNOWLEDGED = inbox(frozenset({"unacknowledged"})).add_columns(_REMIND_ON)
+_UNACKNOWLEDGED = inbox(frozenset({"owed"})).add_columns(_REMIND_ON)
 
 
 async def coming(reading: Reading, actor: Actor, span: Span) -> list[Due]:
-    """The circulars that will be issued by themselves, for the secretary, or those that a unit must acknowledge."""
+    """The circulars that will be issued by themselves, for the secretary, or those that a unit must acknowledge or reply to."""
     rulebook = await rulebook_in_force(reading)
     if actor.has(Role.SECRETARY):
         rows = await reading.rows(_SCHEDULED, until=span.until)

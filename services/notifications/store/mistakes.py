@@ -98,7 +98,8 @@ async def erase_text(work: Work, circular_id: str, instead: Wording) -> None:
         """
         UPDATE idempotency_keys
         SET body = convert_to(CAST(jsonb_set(
-            answer, '{body}', (answer -> 'body') || CAST(CAST(:body AS text) AS jsonb)
+            answer || jsonb_build_object('reply_slip', NULL),
+            '{body}', (answer -> 'body') || CAST(CAST(:body AS text) AS jsonb)
         ) AS text), 'UTF8')
         FROM (
             SELECT ctid AS place, CAST(convert_from(body, 'UTF8') AS jsonb) AS answer

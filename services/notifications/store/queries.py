@@ -43,6 +43,7 @@ from services.notifications.store.coverage import is_covered
 from services.notifications.store.email_tables import missing_contacts
 from services.notifications.store.muting import is_wanted
 from services.notifications.store.officer_emails import digest_of
+from services.notifications.store.reply_tables import replies
 from services.notifications.store.searching import is_sought
 from services.notifications.store.tables import (
     circulars,
@@ -132,6 +133,14 @@ _IS_UNACKNOWLEDGED = and_(
     notice_readings.c.acknowledged_at.is_(None),
     owes(bindparam("member_id", type_=IdText)),
 )
+_IS_UNANSWERED = and_(
+    notices.c.questions.is_not(None),
+    ~exists().where(
+        replies.c.notice_id == notices.c.id,
+        replies.c.member_id == bindparam("member_id", type_=IdText),
+    ),
+    owes(bindparam("member_id", type_=IdText)),
+)
 _IS_WANTED = is_wanted(MuteChannel.INBOX, bindparam("member_id", type_=IdText))
 _END_OF_MANDATE = (
     select(func.max(roster_periods.c.left_version))
@@ -146,6 +155,7 @@ _INBOX_FILTERS = {
     "wanted": _IS_WANTED,
     "unread": _IS_UNREAD,
     "unacknowledged": _IS_UNACKNOWLEDGED,
+    "owed": or_(_IS_UNACKNOWLEDGED, _IS_UNANSWERED),
     "category": notices.c.category == bindparam("category", type_=notices.c.category.type),
     "covered": is_covered(earlier=False),
     "earlier": and_(notices.c.register_version < _END_OF_MANDATE, is_covered(earlier=True)),
@@ -165,7 +175,7 @@ def _chosen(columns: Iterable[ColumnElement[Any]], filters: frozenset[str]) -> S
     return received(columns).where(*(conditions[name] for name in sorted(filters)))
 
 
-_HEADING = [c for c in notices.c if c is not notices.c.body]
+_HEADING = [c for c in notices.c if c.name not in ("body", "questions")]
 
 
 @cache
@@ -194,8 +204,21 @@ def _latest_first(received: Select[Any]) -> Select[Any]:
 
 @cache
 def _one(filters: frozenset[str]) -> Select[Any]:
-    found = _chosen((*notices.c, *circulars.c["corrected_by", "blocked"]), filters)
-    return found.outerjoin(circulars, _NOTICE_OF_CIRCULAR).where(notices.c.id == bindparam("id"))
+    found = _chosen((*notices.c, *circulars.c["corrected_by", "blocked"], replies.c.reply), filters)
+    own = (
+        replies.c.notice_id == notices.c.id,
+        replies.c.member_id == found.selected_columns.member_id,
+    )
+    found = found.outerjoin(circulars, _NOTICE_OF_CIRCULAR).outerjoin(replies, and_(*own))
+    return found.where(notices.c.id == bindparam("id"))
+
+
+async def get_circular_notice(reading: Reading, notice_id: str, member_id: str) -> Any:
+    """The row of a circular's notice to a unit, and what that has done with it. Raises NotFound."""
+    row = await reading.row(_one(frozenset()), id=notice_id, member_id=member_id)
+    if row is None or row.kind != CIRCULAR_ISSUED:
+        raise NotFound
+    return row
 
 
 async def get_notice(reading: Reading, notice_id: str, actor: Actor) -> Any:

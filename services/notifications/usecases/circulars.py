@@ -22,11 +22,13 @@ from services.notifications.domain.errors import (
     RosterNotReady,
 )
 from services.notifications.domain.numbering import CIRCULARS
-from services.notifications.store import circular_documents, circulars, notices, queries
+from services.notifications.store import circulars, notices, queries
 from services.notifications.store.addressees import Acknowledgements, addressees
 from services.notifications.store.circular_documents import copy_documents, documents_of
+from services.notifications.store.tables import CIRCULAR_FILES
 from services.notifications.usecases.inbox import issue_notice
 from services.notifications.usecases.mistakes import tell_of_correction
+from services.notifications.usecases.replies import keep_replies
 from shared.contracts.base import units_by_event
 from shared.contracts.notifications import AcknowledgementDue, CircularNotSentToAll, FormerUnit
 from shared.db.files import Upload
@@ -40,23 +42,25 @@ from shared.kernel.terms import civil_day, end_of, start_of
 from shared.kernel.versions import Expected
 
 
-async def draft_circular(work: Work, content: Content) -> Circular:
+async def draft_circular(work: Work, content: Content, slip: str | None = None) -> Circular:
     """Create a draft. Only the secretary sees a circular before its issue."""
     await _check_sector(work, content)
     circular = Circular(
         new_id("cir"), replace(content, mistake=None), created_at=work.now, updated_at=work.now
     )
+    circular.ask(slip)
     await circulars.save_circular(work, circular)
     return circular
 
 
 async def edit_circular(
-    work: Work, circular_id: str, content: Content, expected: Expected
+    work: Work, circular_id: str, content: Content, expected: Expected, slip: str | None = None
 ) -> Circular:
-    """Replace the content of a draft."""
+    """Replace the content of a draft. ``slip``: its reply slip, empty for none, or None to keep it."""
     circular = await _lock_expected(work, circular_id, expected)
     await _check_sector(work, content)
     circular.edit(content, work.now)
+    circular.ask(circular.reply_slip if slip is None else slip)
     await circulars.save_circular(work, circular)
     return circular
 
@@ -121,13 +125,13 @@ async def add_document(work: Work, circular_id: str, title: str, upload: Upload)
     """Add a file to a draft. Returns its row."""
     circular = await circulars.lock_circular(work, circular_id)
     circular.check_takes_document(len(await documents_of(work, circular_id)))
-    return await circular_documents.add_document(work, circular_id, title, upload)
+    return await CIRCULAR_FILES.add(work, title, upload, circular_id=circular_id)
 
 
 async def delete_document(work: Work, circular_id: str, document_id: str) -> None:
     """Delete a file from a draft."""
     (await circulars.lock_circular(work, circular_id)).check_takes_document(0)
-    await circular_documents.delete_document(work, circular_id, document_id)
+    await CIRCULAR_FILES.delete(work, document_id, circular_id=circular_id)
 
 
 async def issue_circular(
@@ -259,6 +263,7 @@ async def _issue(work: Work, circular: Circular, by: Subject | None) -> None:
     titles = [row.title for row in await documents_of(work, circular.id)]
     await issue_notice(work, replace(notice, body=with_documents(notice.body, titles)))
     if corrected:
+        await keep_replies(work, corrected.id, notice)
         corrected.note_correction_issued(work.now)
         await circulars.save_circular(work, corrected)
         await tell_of_correction(work, corrected, notice, circular.content.mistake)

@@ -9,6 +9,8 @@ from services.notifications.domain.errors import RosterNotReady
 from services.notifications.domain.notice import AudienceKind, Notice
 from services.notifications.domain.public_log import entry_of_notice
 from services.notifications.store import circular_documents, circulars, letters, mistakes, notices
+from services.notifications.store.replies import erase_slip
+from services.notifications.store.tables import CIRCULAR_FILES
 from shared.contracts.base import Event, units_by_event
 from shared.contracts.membership import BulletinPublished
 from shared.contracts.notifications import CircularBlocked, CircularCorrected
@@ -41,6 +43,7 @@ async def block_text(work: Work, circular_id: str, reasons: str) -> Circular:
             one.note_block(Block(sha256=digest, reasons=reasons, blocked_at=work.now))
         one.block_text(reasons, work.now)
         await mistakes.erase_text(work, one.id, one.content.body)
+        await erase_slip(work, one.id)
     await _block(work, circular, same, reasons, None)
     return circular
 
@@ -49,11 +52,11 @@ async def block_document(work: Work, circular_id: str, document_id: str, reasons
     """Erase a file of an issued circular, and the copies of it that corrections have. It needs a second officer."""
     circular, editions = await _with_editions(work, circular_id)
     check_not_blocked(circular.blocked, document_id)
-    file, same = await circular_documents.get_document(work, circular_id, document_id), {}
+    file, same = await CIRCULAR_FILES.get(work, document_id, circular_id=circular_id), {}
     for one in editions:
         for copy in await circular_documents.documents_of(work, one.id):
             if copy.sha256 == file.sha256:
-                await circular_documents.delete_document(work, one.id, copy.id)
+                await CIRCULAR_FILES.delete(work, copy.id)
                 about = {"document_id": copy.id, "file_name": copy.title, "sha256": copy.sha256}
                 one.note_block(Block(**about, reasons=reasons, blocked_at=work.now))
                 same[one.id] = one

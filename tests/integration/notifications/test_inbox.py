@@ -100,7 +100,8 @@ async def test_a_notice_shows_its_circular_and_the_register_version(office: Offi
     (item,) = await office.inbox(unit)
     notice = await office.as_member(unit).get(f"/v1/inbox/{item['id']}")
     assert notice["body"] == {"zh": "请执行。", "en": "Please comply.", "authoritative": "zh"}
-    assert notice == {**item, "body": notice["body"], "blocked": [], "corrected_by": None}
+    further = {"blocked": [], "corrected_by": None, "questions": [], "reply": None}
+    assert notice == {**item, "body": notice["body"], **further}
     assert (item["kind"], item["number"]) == (
         "notifications.circular.issued.v1",
         circular["number"],

@@ -43,6 +43,8 @@ BY_MACHINES = (
     "DELETE membership-agenda",
     "DELETE notifications-agenda",
     "POST documents",
+    "POST inbox/{notice_id}/reply/files",
+    "POST notices/{notice_id}/replies/{member_id}/files",
     "POST officers/self/codes",
     "POST inbox/unsubscriptions",
     "POST receivers/bounces",

@@ -7,6 +7,7 @@ from typing import Annotated, Any, Literal, Self
 from pydantic import AfterValidator, Field
 from pydantic_core import PydanticCustomError
 
+from services.notifications.api.schemas.replies import QuestionOut, questions_out
 from services.notifications.api.schemas.texts import (
     AUTHORITATIVE,
     BODY,
@@ -123,6 +124,19 @@ class DraftCircular(Body):
         Field(description="The last day for it. Default: as many days as the rulebook gives."),
     ] = None
     mistake: Mistake = None
+    reply_slip: Annotated[
+        Prose | None,
+        Field(
+            description="What members are asked, one question on each line. After a colon: choices such as `yes/no`, `number` or"
+            " `file`. Questions below a line `each person` or `each comment` can be answered several times. It makes the"
+            " acknowledgement required. A draft keeps its slip if this is left out; null removes it."
+        ),
+    ] = None
+
+    @property
+    def slip(self) -> str | None:
+        """The reply slip, empty for none. None if the caller says nothing of it, as programs do that know of no slips."""
+        return self.reply_slip or ("" if "reply_slip" in self.model_fields_set else None)
 
     def content(self) -> Content:
         """Convert to a domain object."""
@@ -193,6 +207,7 @@ class CircularOut(View):
             "corrected_by": None,
             "mistake": None,
             "blocked": [],
+            "reply_slip": None,
             "created_at": DRAFTED_AT,
             "updated_at": ISSUED_AT,
         }
@@ -235,6 +250,7 @@ class CircularOut(View):
     updated_at: datetime
     mistake: Annotated[str | None, Field(description="For a correction, what was wrong.")]
     blocked: list[BlockOut]
+    reply_slip: str | None
 
     @classmethod
     def of(cls, circular: Circular, actor: Actor, public_url: str, **more: Any) -> Self:
@@ -283,6 +299,7 @@ class PreviewOut(View):
             "acknowledge_by": DEADLINE,
             "register_version": 48,
             "reach": 132,
+            "questions": [],
         }
     )
 
@@ -294,9 +311,15 @@ class PreviewOut(View):
         int, Field(description="The register version that determines the members.")
     ]
     reach: Annotated[int, Field(description="The number of members that it would go to.")]
+    questions: list[QuestionOut]
 
     @classmethod
     def of(cls, preview: Preview) -> Self:
         """Convert a preview."""
         deadline = deadline_out(preview.acknowledge_by)
-        return cls.from_row(preview, object="circular_preview", acknowledge_by=deadline)
+        return cls.from_row(
+            preview,
+            object="circular_preview",
+            acknowledge_by=deadline,
+            questions=questions_out(preview),
+        )

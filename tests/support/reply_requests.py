@@ -1,0 +1,60 @@
+"""Successful requests for the operations of reply slips."""
+
+from typing import Any
+
+from tests.support.member_requests import get, post
+from tests.support.world import Request, Who, World
+
+REPLY = {"answers": [{"是否参加": "参加"}]}
+FILE: dict[str, Any] = {
+    "content": b"%PDF-1.7",
+    "headers": {"Content-Type": "application/octet-stream"},
+}
+
+
+async def _slip(world: World) -> str:
+    """The id of a new notice with a reply slip, to the unit ``own``."""
+    audience = {"kind": "members", "members": [world.own]}
+    slip = "是否参加：参加/不参加\n盖章件：文件"
+    circular = await world.circular("issue", audience=audience, reply_slip=slip)
+    found = await world.as_(Who.SECRETARY).get(f"/v1/notices?about_id={circular['id']}")
+    return str(found["items"][0]["id"])
+
+
+async def reply_to_notice(world: World) -> Request:
+    return Request("PUT", f"/v1/inbox/{await _slip(world)}/reply", Who.FULL, REPLY)
+
+
+async def add_reply_file(world: World) -> Request:
+    return post(f"/v1/inbox/{await _slip(world)}/reply/files?title=a.pdf", Who.FULL, **FILE)
+
+
+async def download_reply_file(world: World) -> Request:
+    file = (await world.send(await add_reply_file(world))).json()
+    return get(f"/v1/inbox/reply-files/{file['id']}", Who.FULL)
+
+
+async def enter_reply(world: World) -> Request:
+    path = f"/v1/notices/{await _slip(world)}/replies/{world.own}"
+    return Request("PUT", path, Who.SECRETARY, REPLY)
+
+
+async def enter_reply_file(world: World) -> Request:
+    path = f"/v1/notices/{await _slip(world)}/replies/{world.own}/files?title=a.pdf"
+    return post(path, Who.SECRETARY, **FILE)
+
+
+async def list_replies(world: World) -> Request:
+    entered = await enter_reply(world)
+    await world.send(entered)
+    return get(entered.path.rpartition("/")[0], Who.SECRETARY)
+
+
+REPLY_REQUESTS = (
+    reply_to_notice,
+    add_reply_file,
+    download_reply_file,
+    enter_reply,
+    enter_reply_file,
+    list_replies,
+)
