@@ -32,8 +32,9 @@ _OF_DOWNLOAD = meanings_in(
 )
 """The columns of a downloaded register that no list changes."""
 
-CAN_BE_TWICE = ("contact_phone", "contact_email", "group")
-"""A second column of this kind is an extra."""
+CAN_BE_TWICE = {"contact_phone": "联系电话", "contact_email": "联系邮箱", "group": "集团"}
+"""A second column of this kind is an extra. So is one with another name than these in a download, which can lack the first."""
+_AS_DOWNLOADED = meanings_in(CAN_BE_TWICE)
 
 MOST_CHARACTERS = 20_000
 
@@ -58,7 +59,8 @@ def with_extras(table: Table) -> Table:
     found: list[str] = []
     for lines, meaning in zip(table.names, table.meanings, strict=True):
         name = composed(" ".join(lines.split()))
-        if meaning and not (meaning in found and meaning in CAN_BE_TWICE):
+        is_second = meaning in found or (is_download and not meaning_of(name, _AS_DOWNLOADED))
+        if meaning and not (is_second and meaning in CAN_BE_TWICE):
             found.append(meaning)
         elif any(problems_of_name(name)) or (is_download and meaning_of(name, _OF_DOWNLOAD)):
             found.append("")

@@ -118,6 +118,8 @@ async def test_a_workbook_with_18_columns_and_with_gaps_comes_out_with_every_cel
     for address in ("/zh/sheets/members.xlsx", "/en/sheets/members.csv", "/files/members.csv"):
         again = await imported(suite, await registrar.file(address), has_changes="true")
         assert (await registrar.api.get(f"/v1{again}/rows"))["items"] == []
+        read = (await registrar.api.get(f"/v1{again}"))["columns"]
+        assert read.keys() >= {"group", "contact_phone", "contact_email"}
 
 
 async def test_officers_see_and_find_all_the_unit_a_part_and_the_public_nothing(

@@ -34,6 +34,10 @@ def test_only_a_download_loses_the_columns_that_no_list_changes() -> None:
     assert table(["单位名称", "id", "version", "status", "无法联系"]).extras == []
 
 
+def test_a_download_without_contacts_does_not_take_a_column_of_the_office_for_them() -> None:
+    assert table(["单位名称", "集团", "手机", "id", "version"]).extras == ["手机"]
+
+
 @pytest.mark.parametrize(
     ("cell", "text"),
     [
