@@ -9,6 +9,7 @@ from services.cases.api import (
     reports,
     results,
     violation_cases,
+    workloads,
 )
 from services.cases.api.callers import WITH_AN_AGENDA
 from services.cases.store.agenda import coming
@@ -25,6 +26,7 @@ ROUTERS = (
     inspections.assessments,
     documents.router,
     recusals.router,
+    workloads.router,
     results.router,
     results.statistics,
     oversight.router,

@@ -19,6 +19,7 @@ from services.cases.domain.lifecycle import (
     Capacity,
     Procedure,
 )
+from shared.kernel.actor import Subject
 
 Measure = Literal["circular", "cancellation"]
 
@@ -96,8 +97,17 @@ class OfferRefusal(Said):
     offer: int
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Takeover(Said):
+    """An assignment. If it replaces a colleague, it names both persons, because units see no authors of entries."""
+
+    taken_over_from: Subject | None = None
+    taken_over_by: Subject | None = None
+    takeover_reason: str | None = None
+
+
 @dataclass(frozen=True, slots=True)
-class TakingMediation(Said):
+class TakingMediation(Takeover):
     """The mediator declares to have no conflict of interest."""
 
     no_conflict: bool
@@ -171,12 +181,13 @@ class OfOfficer(Said):
 
 
 @dataclass(frozen=True, slots=True)
-class Assignment(OfOfficer):
+class Assignment(Takeover):
     """The officer declares to have no conflict of interest.
 
     ``conflict_taken_back``: why the officer took back an earlier declaration of a conflict with a unit of the file.
     """
 
+    capacity: Capacity
     no_conflict: bool
     conflict_taken_back: str | None = None
 

@@ -26,6 +26,7 @@ from services.cases.domain.acts import (
     Rejection,
     Said,
     Service,
+    TakingMediation,
 )
 from services.cases.domain.lifecycle import (
     DISPUTE,
@@ -81,6 +82,14 @@ def mediation_is_open(matter: Matter, act: Act[Said]) -> None:
     """A party consents to mediation once, and again after it has refused."""
     if has_consented(matter, act.member_id or ""):
         raise errors.DoneBefore
+
+
+def may_mediate(matter: Matter, person: Subject) -> bool:
+    """True unless the person has had a part in the dispute. A mediator who is or was only away can come back."""
+    takeovers = (e for e in matter.all(TakingMediation) if e.said.taken_over_from == person)
+    harmless = {None, *(entry.entered_at for entry in takeovers)}
+    own = (p for p in matter.participants if p.holder == str(person))
+    return all(p.capacity is Capacity.MEDIATOR and p.until in harmless for p in own)
 
 
 def has_reporter(matter: Matter, _act: Act[Said]) -> None:

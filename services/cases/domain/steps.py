@@ -29,6 +29,7 @@ from services.cases.domain.rules import (
     Act,
     check,
     lent_to,
+    may_mediate,
     unconfirmed,
 )
 from services.cases.domain.settlement import PASSES_TURN, has_consented, result_of
@@ -63,6 +64,13 @@ class Steps:
     def next_among(self, possible: Collection[str]) -> str | None:
         """The action for which the matter waits. None if it waits for somebody else, or for nobody."""
         return next((a.value for a, is_due in self._forward() if is_due and a in possible), None)
+
+    def can_take(self, capacity: Capacity) -> bool:
+        """True if the caller can take on the matter in this capacity, which a colleague may have now."""
+        if self.matter.procedure is DISPUTE:
+            return A.ASSIGNMENT in self.possible()
+        is_free = capacity not in self.own and self._can_be(capacity)
+        return is_free and self._passes(A.ASSIGNMENT, [acts.Assignment(capacity, no_conflict=True)])
 
     def _passes(self, action: Action, tries: Iterable[acts.Said]) -> bool:
         who = self.subject, self.member_id, self.is_from_outside
@@ -103,7 +111,7 @@ class Steps:
             case A.CHALLENGE:
                 return _plain(bool(matter.holders_of(Capacity.MEDIATOR)))
             case A.ASSIGNMENT:
-                return _plain(not self._held())
+                return _plain(may_mediate(matter, self.subject))
         return _plain(True)
 
     def _tries_in_case(self, action: Action) -> Iterable[acts.Said]:

@@ -3,10 +3,16 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from services.cases.domain.acts import Acceptance, Said
-from services.cases.domain.errors import NotMembers, SourceUnknown, TooFewParties
+from services.cases.domain.acts import Acceptance, Said, TakingMediation
+from services.cases.domain.errors import (
+    HasAnotherCapacity,
+    NotMembers,
+    SourceUnknown,
+    TooFewParties,
+)
 from services.cases.domain.lifecycle import DISPUTE, Action, Capacity
 from services.cases.domain.matter import Matter
+from services.cases.domain.rules import may_mediate
 from services.cases.domain.settlement import (
     all_consent_to_mediation,
     check_accepts_for_one_side,
@@ -17,6 +23,7 @@ from services.cases.store.matters import POOL, delete_participant, lock_matter
 from services.cases.store.members import members_among
 from services.cases.usecases.docket import (
     Content,
+    act,
     enter,
     enter_by_service,
     join,
@@ -24,6 +31,7 @@ from services.cases.usecases.docket import (
     open_matter,
 )
 from services.cases.usecases.recusals import check_represents_none, separate_sides
+from services.cases.usecases.takeovers import naming_both, step_in
 from shared.db.work import Work
 from shared.kernel.actor import Actor, member_of, subject_of
 from shared.kernel.errors import NotFound
@@ -84,17 +92,22 @@ async def _begin_mediation_if_agreed(work: Work, matter: Matter) -> Matter:
 
 
 async def take_mediation(
-    work: Work, dispute_id: str, actor: Actor, content: Content[Said]
+    work: Work, dispute_id: str, actor: Actor, content: Content[TakingMediation]
 ) -> Matter:
     """Assign the calling mediator, who declares to have no conflict of interest.
 
-    Other mediators can then no longer see the dispute.
+    Other mediators can then no longer see the dispute. One for whom a stand-in was sought is replaced.
     """
-    matter = await enter(work, dispute_id, Action.ASSIGNMENT, actor, content)
-    await check_represents_none(work, subject_of(actor), dispute_id)
-    matter = await join(work, matter, str(subject_of(actor)), Capacity.MEDIATOR)
+    matter, subject = await lock_matter(work, dispute_id, actor), subject_of(actor)
+    is_free = may_mediate(matter, subject)
+    content = naming_both(content, matter, Capacity.MEDIATOR, subject)
+    matter = await act(work, matter, Action.ASSIGNMENT, actor, content)
+    await check_represents_none(work, subject, dispute_id)
+    if not is_free:
+        raise HasAnotherCapacity
+    matter = await step_in(work, matter, Capacity.MEDIATOR, subject)
     await delete_participant(work, dispute_id, POOL)
-    await separate_sides(work, subject_of(actor), DISPUTE, matter.holders_of(Capacity.PARTY))
+    await separate_sides(work, subject, DISPUTE, matter.holders_of(Capacity.PARTY))
     return matter
 
 

@@ -1,5 +1,6 @@
 """Officers get names, and a person from outside comes and goes, by clicks."""
 
+from tests.e2e.pages.cases import file_a_dispute
 from tests.e2e.pages.visitor import Visitor
 
 
@@ -18,6 +19,30 @@ async def name_the_officers(they: Visitor) -> None:
     await _agree(they)
     await they.open("/officers")
     await they.sees("has left")
+
+
+async def stand_in_for_a_mediator(they: Visitor) -> None:
+    """A mediator is ill. The secretary looks for a stand-in, and a colleague takes over."""
+    await file_a_dispute(they, 2, "接口费用。")
+    dispute = they.path
+    for party in ("member-a", "member-b"):
+        await they.become(party)
+        await they.open(dispute)
+        await they.do("Agree to a mediation")
+    await they.become("mediator")
+    await they.open(dispute)
+    await they.do("Take on the mediation", {"no_conflict": True})
+    await they.become("secretary")
+    await they.open("/officers")
+    await they.do("Add an officer", {"name": "Ma Lan", "account": "dev:mediator"})
+    colleague = they.path
+    await they.sees("A mediation, until")
+    await they.do("Look for stand-ins")
+    await they.become("mediator-2")
+    await they.open(colleague)
+    await they.do("Take over", {"no_conflict": True})
+    await they.sees("The colleague is away.")
+    await they.do("End the mediation", {"text": "未能达成一致。"})
 
 
 async def _agree(they: Visitor) -> None:

@@ -127,6 +127,9 @@ class TakeMediation(Body):
     model_config = sent({"no_conflict": True})
 
     no_conflict: Literal[True]
+    takeover_reason: Annotated[
+        Line | None, Field(description="Why you replace a colleague. The parties read it.")
+    ] = None
 
     def content(self, kind: type[S]) -> Content[S]:
         """The content of the docket entry."""
