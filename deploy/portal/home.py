@@ -51,6 +51,7 @@ LISTS = {
     "claim_codes": "registrar: claim-codes?limit=100",
     "endings": "registrar: endings?limit=200&cursor=*",
     "receivers": "operator: receivers?failing=true&limit=1",
+    "mailbox": f"{OFFICERS} operator: mailbox",
     "sealed": "authority: oversight-reports?answered=false",
     "supervised": "authority: cases-agenda?overdue=true&days=1&limit=20",
 }
@@ -95,6 +96,7 @@ async def read_work(api: Api, shown: Mapping[str, Any], missed: set[str]) -> dic
         "is_incomplete": bool(missed),
         "units_left_out": len(others) - len(included),
         "news": duties.news_in(_listed(found["notices"])),
+        "mailbox": found["mailbox"],
         "steps": steps,
     }
 

@@ -1,4 +1,4 @@
-"""A successful request for each operation on the association's name and seal."""
+"""A successful request for each operation on the association's name, seal and mailbox."""
 
 import io
 
@@ -37,4 +37,20 @@ async def read_seal(world: World) -> Request:
     return Request("GET", url[url.index("/v1/") :], Who.PUBLIC)
 
 
-ASSOCIATION_REQUESTS = (read_association, name_association, set_seal, remove_seal, read_seal)
+async def read_mailbox(_: World) -> Request:
+    return Request("GET", "/v1/mailbox", Who.PUBLIC)
+
+
+async def report_mailbox(_: World) -> Request:
+    return Request("POST", "/v1/mailbox/reports", Who.OPERATOR, {"fault": None})
+
+
+ASSOCIATION_REQUESTS = (
+    read_association,
+    name_association,
+    set_seal,
+    remove_seal,
+    read_seal,
+    read_mailbox,
+    report_mailbox,
+)

@@ -11,6 +11,7 @@ from email.utils import parsedate_to_datetime
 from enum import StrEnum
 
 from services.notifications.domain.lifecycle import DELIVERY, DeliveryAction, DeliveryStatus
+from services.notifications.domain.mailbox import LONGEST_PAUSE_AFTER, MailboxFault
 
 DEADLINE = timedelta(seconds=20)
 """Time limit of one attempt, including the DNS lookup, the connection, TLS and the response."""
@@ -116,6 +117,7 @@ class Answer:
 
     ``shown``: whether the endpoint's owner may see the body. False if the target is in an allowed private network.
     ``is_missing``: a mail server said that there is no such address, with or without the code for it.
+    ``mailbox_fault``: the association's own mailbox is the cause, so the attempt does not count.
     """
 
     outcome: AttemptOutcome
@@ -124,6 +126,7 @@ class Answer:
     body: bytes = b""
     shown: bool = True
     is_missing: bool = False
+    mailbox_fault: MailboxFault | None = None
 
     @staticmethod
     def of(
@@ -155,6 +158,8 @@ def pause_after(
     of ±20 %, which spreads the retries of endpoints that failed at the same time. The delay is at least what the receiver
     asks for by ``Retry-After``, up to one day.
     """
+    if answer.mailbox_fault:
+        failures = min(failures, LONGEST_PAUSE_AFTER, len(schedule))
     if failures > len(schedule) or answer.outcome is AttemptOutcome.GONE:
         return None
     pause = schedule[failures - 1] * (1 + JITTER * lot)

@@ -14,6 +14,7 @@ from sqlalchemy import ARRAY, Text, any_, bindparam, select, text
 
 from services.notifications.domain.attempt import AttemptOutcome
 from services.notifications.domain.lifecycle import DeliveryStatus
+from services.notifications.domain.mailbox import MailboxFault
 from services.notifications.domain.message import VERIFICATION_REQUESTED, Message
 from services.notifications.sealing import Keyring
 from services.notifications.store.tables import webhook_messages
@@ -218,7 +219,7 @@ class AttemptResult:
     """The result of one attempt. ``pause``: the delay before the next attempt, None if there is none.
 
     ``hold``: how long the receiver asked for no requests. ``excerpt``: the start of the response body, encrypted.
-    ``refusal``: what a mail server said, unless it took the e-mail. ``is_missing``: see ``Answer``.
+    ``refusal``: what a mail server said, unless it took the e-mail. ``is_missing``, ``mailbox_fault``: see ``Answer``.
     """
 
     delivery: Taken
@@ -232,6 +233,7 @@ class AttemptResult:
     excerpt: bytes | None
     refusal: str | None = None
     is_missing: bool = False
+    mailbox_fault: MailboxFault | None = None
 
     def tried_again(self) -> "AttemptResult":
         """The same result, but the delivery stays pending and is due again at once."""
@@ -348,7 +350,7 @@ async def record_reports(work: Work, reports: Sequence[Report]) -> None:
             ids=[a.delivery.id for a in attempts],
             numbers=[a.delivery.number for a in attempts],
             statuses=[a.status.value for a in attempts],
-            failed=[int(a.outcome.is_failure) for a in attempts],
+            failed=[int(a.outcome.is_failure and not a.mailbox_fault) for a in attempts],
             pauses=[a.pause for a in attempts],
             started=[a.started_at for a in attempts],
             durations=[a.duration_ms for a in attempts],

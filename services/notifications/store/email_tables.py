@@ -45,6 +45,16 @@ letters = Table(
 Index("ix_letters_due_at", letters.c.due_at, postgresql_where=letters.c.due_at.is_not(None))
 Index("ix_letters_member_notice", letters.c.member_id, letters.c.notice_id)
 
+mailbox_faults = Table(
+    "mailbox_faults",
+    metadata,
+    Column("id", Integer, primary_key=True, autoincrement=False),
+    Column("fault", Text, nullable=False),
+    Column("since", Instant, nullable=False),
+    Column("latest_at", Instant, nullable=False),
+    comment="One row while the association's own mailbox refuses all e-mail.",
+)
+
 machine_mandates = Table(
     "machine_mandates",
     metadata,

@@ -22,6 +22,7 @@ from services.notifications.domain.refusal import returned_by
 from services.notifications.sealing import Keyring
 from services.notifications.store import deliveries, endpoints
 from services.notifications.store.deliveries import AttemptResult, Report, Taken
+from services.notifications.store.mailbox import note_fault
 from services.notifications.usecases.letter_box import take_returned_letters
 from services.notifications.usecases.missing_contacts import note_missing
 from shared.contracts.notifications import EndpointDisabled
@@ -43,7 +44,8 @@ def conclude(
 ) -> AttemptResult:
     """The result of one attempt, to be recorded. ``lot``: see ``pause_after``."""
     schedule = taken.message.schedule
-    made = verdict(answer, taken.failures, now=started_at + duration, lot=lot, schedule=schedule)
+    failures = taken.number - 1 if answer.mailbox_fault else taken.failures
+    made = verdict(answer, failures, now=started_at + duration, lot=lot, schedule=schedule)
     is_kept = answer.shown and answer.body
     return AttemptResult(
         delivery=taken,
@@ -57,6 +59,7 @@ def conclude(
         excerpt=keyring.seal(answer.body[:KEPT_BYTES], taken.id) if is_kept else None,
         refusal=_refusal(answer),
         is_missing=answer.is_missing,
+        mailbox_fault=answer.mailbox_fault,
     )
 
 
@@ -95,8 +98,17 @@ async def record_reports(work: Work, reports: Sequence[Report]) -> None:
     missing = [report.run for report in valid if any(a.is_missing for a in report.attempts)]
     if missing:
         await note_missing(work, {run.endpoint_id: run.url for run in missing})
+    await _note_mailbox(work, valid)
     if any(report.is_over for report in valid):
         work.wakes.add(Topic.DELIVERIES)
+
+
+async def _note_mailbox(work: Work, reports: Sequence[Report]) -> None:
+    """The latest e-mail that says something about our own mailbox counts."""
+    mailed = (a for r in reports if r.run.url.startswith(MAILTO) for a in r.attempts)
+    telling = [a for a in mailed if a.mailbox_fault or a.outcome is AttemptOutcome.DELIVERED]
+    if telling:
+        await note_fault(work, telling[-1].mailbox_fault)
 
 
 async def take_bounce(work: Work, report: bytes) -> None:

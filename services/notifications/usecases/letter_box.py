@@ -2,7 +2,7 @@
 
 import random
 from collections.abc import Mapping
-from datetime import datetime, timedelta
+from datetime import datetime
 from email.utils import parseaddr
 from typing import Any
 from urllib.parse import urlsplit
@@ -14,6 +14,7 @@ from services.notifications.outbound.mail import Mailer
 from services.notifications.sealing import Keyring
 from services.notifications.store import letters, officer_emails
 from services.notifications.store.association import association_at
+from services.notifications.store.mailbox import note_fault, spare_attempts
 from services.notifications.store.mandates import find_mandate
 from services.notifications.store.notice_letters import gets_it_as_contact
 from services.notifications.store.notices import read_notice
@@ -25,7 +26,6 @@ from shared.db.work import Database, Work
 from shared.kernel.actor import Scope
 from shared.kernel.association import Sender
 
-DAY = timedelta(days=1)
 OF_APPLICATIONS = "/v1/applications/"
 """What the links in letters to applicants begin with."""
 
@@ -40,7 +40,7 @@ class LetterBox:
         self._url = public_url.rstrip("/")
 
     async def send(self, database: Database) -> int:
-        """Send the letters that are due. Stops if the mail server cannot be reached."""
+        """Send the letters that are due. Stops if our own mailbox is at fault."""
         count = 0
         try:
             while await self._send_next(database):
@@ -61,7 +61,7 @@ class LetterBox:
         answer = await self._mailer.send(parseaddr(self._sender)[1], taken.address, email)
         async with database.begin() as work:
             await _record(work, taken, answer)
-        return answer.outcome is not AttemptOutcome.FAULT
+        return answer.mailbox_fault is None
 
     async def _email_of(self, work: Work, taken: Any) -> bytes | None:
         """The e-mail of a letter. None if its addressee must not get it any more."""
@@ -126,6 +126,10 @@ async def _record(work: Work, taken: Any, answer: Answer) -> None:
         is_gone = answer.outcome is AttemptOutcome.GONE
         await officer_emails.note_refusal(work, taken.officer, taken.address, said, is_gone=is_gone)
     await letters.settle(work, taken.id, next_at, said)
+    if answer.mailbox_fault:
+        await spare_attempts(work, taken.id)
+    if is_sent or answer.mailbox_fault:
+        await note_fault(work, answer.mailbox_fault)
 
 
 async def take_returned_letters(work: Work, returned: Mapping[str, str]) -> None:
@@ -161,6 +165,4 @@ async def _tell_registrars(work: Work, failed: Any) -> None:
 def _next_try_at(answer: Answer, attempts: int, now: datetime) -> datetime | None:
     """When to write again after a failed attempt. None if the address does not exist, or did not take it in all attempts."""
     pause = pause_after(answer, attempts, now=now, lot=random.uniform(-1, 1))
-    if pause is None and answer.outcome is AttemptOutcome.FAULT:
-        pause = DAY  # nobody else can repair our own server, and then all must get their e-mail
     return None if pause is None else now + pause

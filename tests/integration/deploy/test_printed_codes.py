@@ -47,7 +47,7 @@ class Office(Installation):
         self.app = create_provider(self.key_file, suite, mail(self.mails.url), api)
 
     def _answer(self, request: httpx.Request) -> httpx.Response:
-        if request.method == "POST" and not self.is_full:
+        if request.url.path == "/v1/officers/self/codes" and not self.is_full:
             self.told.append(json.loads(request.content)["what"])
             return httpx.Response(204)
         found = {"/v1/officers/self": ENTRY, "/v1/officers": {"items": [ENTRY]}}

@@ -88,6 +88,27 @@ async def test_a_refused_letter_is_sent_again(office: Office, box: Mailbox) -> N
     assert await office.scalar("SELECT due_at IS NULL AND refusal IS NULL FROM letters")
 
 
+async def test_a_letter_outlasts_a_mailbox_that_refuses_and_the_alarm_ends_by_itself(
+    office: Office, box: Mailbox
+) -> None:
+    box.refusals["office@association.example"] = "530 5.7.0 Authentication required"
+    await news(office, stage="approved")
+    for _ in range(12):
+        assert await office.scalar("UPDATE letters SET due_at = procedure_now() RETURNING true")
+        await office.run_timer("send_letters")
+        assert await office.scalar("SELECT due_at < procedure_now() + '3 hours' FROM letters")
+    await office.run_timer("watch_mailbox")
+    assert await office.scalar("SELECT fault FROM mailbox_faults") == "password"
+    box.refusals = {ADDRESS: "450 Greylisted"}
+    await office.run_timer("watch_mailbox")
+    for _ in range(2):
+        assert await office.scalar("SELECT count(*) FROM mailbox_faults") == 0
+        await office.go_to_office_hours(2)
+        await office.run_timer("send_letters")
+        box.refusals = {}
+    assert len(box.to(ADDRESS)) == 1
+
+
 async def test_registrars_hear_that_the_address_of_an_applicant_does_not_exist(
     office: Office, box: Mailbox
 ) -> None:

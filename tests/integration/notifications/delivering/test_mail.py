@@ -327,6 +327,23 @@ async def test_other_refusals_disable_no_address_and_the_email_is_sent_later(
         assert await mail_refused(office) == 0
 
 
+async def test_a_daily_limit_uses_up_no_attempts_and_marks_no_address(office: Office) -> None:
+    async with mailing(office) as (owners, box):
+        await at(owners, "a@unit.example")
+        box.refusals["a@unit.example"] = "550 Account suspended: daily limit"
+        await office.issue()
+        await owners.idle()
+        for _ in range(11):
+            await owners.make_due()
+        assert await office.scalar("SELECT fault FROM mailbox_faults") == "limit"
+        assert await office.scalar("SELECT count(*) FROM missing_contacts") == 0
+        for refusals in ({"a@unit.example": "450 Greylisted"}, {}):
+            box.refusals = refusals
+            await owners.make_due()
+        assert len(box.received) == 1
+        assert await office.scalar("SELECT count(*) FROM mailbox_faults") == 0
+
+
 async def mail_refused(office: Office) -> Any:
     async with office.database.read() as reading:
         return await reading.value(GAUGES["mail_refused"][1])

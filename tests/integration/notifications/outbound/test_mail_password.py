@@ -83,3 +83,13 @@ async def test_the_password_is_sent_after_starttls(trusted: Authority) -> None:
         answer = await mailer.send(SENDER, RECIPIENT, EMAIL)
         mailer.close()
     assert (answer.outcome, door.passwords) == (AttemptOutcome.DELIVERED, [b"hunter2"])
+
+
+async def test_a_wrong_password_and_a_server_that_is_away_are_faults_of_the_mailbox(
+    trusted: Authority,
+) -> None:
+    tls = trusted.serving("localhost")
+    async with mailbox(auth_callback=lambda *_: False, tls_context=tls) as box:
+        mailer = Mailer(with_password(box.url), trusted.trusting())
+        assert (await mailer.send(SENDER, RECIPIENT, EMAIL)).mailbox_fault == "password"
+    assert (await mailer.send(SENDER, RECIPIENT, EMAIL)).mailbox_fault == "away"
