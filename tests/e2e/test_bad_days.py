@@ -42,7 +42,7 @@ async def office(
             patch.setenv("NOTIFICATIONS_SMTP_URL", mails.url)
             patch.setenv("NOTIFICATIONS_MAIL_FROM", SENDER)
             office = Office(postgres, patch, mails, tmp_path_factory.mktemp("keys"))
-            async with office.running(OFFICERS):
+            async with office.running(OFFICERS, is_demo=True):
                 await with_convention(office.suite)
                 yield office
 

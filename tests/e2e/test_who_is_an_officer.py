@@ -48,10 +48,12 @@ class Office:
     suite: Suite = field(init=False)
 
     @asynccontextmanager
-    async def running(self, officers: str) -> AsyncIterator[None]:
-        """Start it with this setting."""
+    async def running(self, officers: str, *, is_demo: bool = False) -> AsyncIterator[None]:
+        """Start it with this setting. ``is_demo``: imported members get representatives."""
         self.patch.setenv("GONGYUE_OFFICERS", officers)
-        made = await asyncio.to_thread(prepare, self.postgres.server, port=0, keys=self.keys)
+        made = await asyncio.to_thread(
+            prepare, self.postgres.server, port=0, keys=self.keys, is_demo=is_demo
+        )
         self.embedded = replace(made, document_of=document_of)
 
         async def advance(days: int) -> None:
