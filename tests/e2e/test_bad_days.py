@@ -104,7 +104,7 @@ async def test_a_colleague_takes_over_a_case_with_its_last_days(
     slip = {"unit": story.units[0], "reason": "同学"}
     declared = await colleague.api.post("/v1/recusals", slip, expect=201)
     secret = {"reason": "wrong-unit"}
-    await colleague.api.post(f"/v1/recusals/{declared['id']}/withdrawal", secret, expect=204)
+    await colleague.api.ask("POST", f"/v1/recusals/{declared['id']}/withdrawal", secret, expect=204)
     assert (await colleague.text(page)).count(": by ") == len(before["deadlines"]) == 2
     await takes_over(colleague, page, case, capacity="investigator")
     assert (await ill.get(path_of(case)))["deadlines"] == before["deadlines"]
