@@ -9,8 +9,8 @@ import httpx
 from deploy.issuer import Signer
 from deploy.portal.api import Api, Refused, Visitor
 from deploy.portal.association import WAIT_SECONDS
-from services.notifications.domain.mailbox import MailboxFault
 from shared.kernel.actor import Role
+from shared.kernel.mailbox import MailboxFault
 
 KEPT_SECONDS = 3
 """Longer than the gateway keeps a public answer."""

@@ -1,5 +1,7 @@
 """Events of the cases service about officers who are away."""
 
+from typing import Literal
+
 from shared.contracts.base import Classification, Event
 
 
@@ -10,10 +12,10 @@ class ColleagueSteppedIn(
     about="turn_id",
     classification=Classification.CONFIDENTIAL,
 ):
-    """A colleague has taken over a matter from the person who signs in with ``email``. Unless ``is_taken``, one is only sought."""
+    """A colleague has taken over a matter from the person who signs in with ``email``. Or one is ``sought`` for it."""
 
     turn_id: str
     email: str
-    kind: str
+    kind: Literal["disputes", "violation-cases"]
     matter_id: str
-    is_taken: bool
+    stand_in: Literal["sought", "found"]

@@ -116,7 +116,7 @@ async def test_a_colleague_takes_over_a_case_with_its_last_days(
     await ill.act(case, "assignment", investigator)
     await story.do(story.unit(0), case, "response", text="答复。", complete=True)
     found = {"allegation": 1, "reasons": "无", "breach": False, "adverse": False, "verified": True}
-    await story.do(ill, case, "findings", text="认定。", findings=[found])
+    await story.do(ill, case, "findings", text="认定。", findings=[found], intended=None)
     await story.take(2, case, "decider")
     decider = Reader(office.suite, f"officer-2-{story.units[0]}", Role.CASE_OFFICER)
     shown = await decider.html(page)

@@ -1,10 +1,10 @@
 """A colleague takes over what an officer or a mediator has taken on, for example during an illness. The last days stay."""
 
 from dataclasses import replace
-from typing import TypeVar
+from typing import Literal, TypeVar
 
 from services.cases.domain.acts import Takeover
-from services.cases.domain.lifecycle import Capacity, DisputeStatus
+from services.cases.domain.lifecycle import DISPUTE, Capacity, DisputeStatus
 from services.cases.domain.matter import Matter
 from services.cases.store.matters import POOL, lock_matter, save_matter
 from services.cases.store.workloads import mediations_of
@@ -33,7 +33,7 @@ async def step_in(work: Work, matter: Matter, capacity: Capacity, person: Subjec
     for holder in matter.holders_of(capacity):
         if holder != str(person):
             matter = await leave(work, matter, holder)
-            await _tell(work, Subject.parse(holder), matter, is_taken=True)
+            await _tell(work, Subject.parse(holder), matter, stand_in="found")
     before = next((p for p in matter.participants if p.holder == str(person)), None)
     if before and before.capacity is capacity:
         return await rejoin(work, matter, before)
@@ -52,18 +52,20 @@ async def seek_stand_ins(work: Work, mediator: Subject) -> None:
         if matter.status is DisputeStatus.MEDIATION and is_own and not is_shown:
             matter = await join(work, matter, POOL, Capacity.MEDIATOR_POOL)
             await save_matter(work, matter)  # so that it is news in the morning
-            await _tell(work, mediator, matter, is_taken=False)
+            await _tell(work, mediator, matter, stand_in="sought")
 
 
-async def _tell(work: Work, person: Subject, matter: Matter, *, is_taken: bool) -> None:
+async def _tell(
+    work: Work, person: Subject, matter: Matter, *, stand_in: Literal["sought", "found"]
+) -> None:
     known = await copy_of(work, person)
     if known and is_mail_address(known.account):
         await work.announce(
             ColleagueSteppedIn(
                 turn_id=new_id("trn"),
                 email=known.account,
-                kind=matter.procedure.path,
+                kind="disputes" if matter.procedure is DISPUTE else "violation-cases",
                 matter_id=matter.id,
-                is_taken=is_taken,
+                stand_in=stand_in,
             )
         )

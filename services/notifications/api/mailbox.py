@@ -7,13 +7,13 @@ from fastapi import APIRouter, Depends
 from pydantic import Field
 
 from services.notifications.api.desk import CurrentDesk
-from services.notifications.domain.mailbox import MailboxFault
 from services.notifications.store.mailbox import count_waiting, find_fault, note_fault
 from shared.http.access import PUBLIC_ACCESS, role
 from shared.http.route import WorkRoute
 from shared.http.strict import Body, Choice
 from shared.http.views import View, sent
 from shared.kernel.actor import Role
+from shared.kernel.mailbox import MailboxFault
 
 router = APIRouter(prefix="/v1/mailbox", tags=["Watch the mailbox"], route_class=WorkRoute)
 

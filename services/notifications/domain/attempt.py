@@ -11,7 +11,7 @@ from email.utils import parsedate_to_datetime
 from enum import StrEnum
 
 from services.notifications.domain.lifecycle import DELIVERY, DeliveryAction, DeliveryStatus
-from services.notifications.domain.mailbox import LONGEST_PAUSE_AFTER, MailboxFault
+from shared.kernel.mailbox import LONGEST_PAUSE_AFTER, MailboxFault
 
 DEADLINE = timedelta(seconds=20)
 """Time limit of one attempt, including the DNS lookup, the connection, TLS and the response."""

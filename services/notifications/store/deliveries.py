@@ -14,12 +14,12 @@ from sqlalchemy import ARRAY, Text, any_, bindparam, select, text
 
 from services.notifications.domain.attempt import AttemptOutcome
 from services.notifications.domain.lifecycle import DeliveryStatus
-from services.notifications.domain.mailbox import MailboxFault
 from services.notifications.domain.message import VERIFICATION_REQUESTED, Message
 from services.notifications.sealing import Keyring
 from services.notifications.store.tables import webhook_messages
 from shared.db.rows import from_row
 from shared.db.work import Reading, Work
+from shared.kernel.mailbox import MailboxFault
 
 _GETS = """
     CASE WHEN e.verified_at IS NOT NULL AND e.status IN ('active', 'retired') THEN 'all'

@@ -2,8 +2,8 @@
 
 from typing import Any
 
-from services.notifications.domain.mailbox import LONGEST_PAUSE_AFTER, MailboxFault
 from shared.db.work import Reading, Work
+from shared.kernel.mailbox import LONGEST_PAUSE_AFTER, MailboxFault
 
 
 async def note_fault(work: Work, fault: MailboxFault | None) -> None:

@@ -1,11 +1,9 @@
 """Finds out that the association's own mailbox works again, also while nobody has anything to send."""
 
-from aiosmtplib import SMTPException
-
-from services.notifications.domain.mailbox import LIMITS_END_WITHIN, MailboxFault
 from services.notifications.outbound.mail import Mailer
 from services.notifications.store.mailbox import find_fault, note_fault
 from shared.db.work import Database
+from shared.kernel.mailbox import LIMITS_END_WITHIN, MailboxFault
 
 
 async def watch_mailbox(database: Database, mailer: Mailer, sender: str) -> int:
@@ -14,10 +12,7 @@ async def watch_mailbox(database: Database, mailer: Mailer, sender: str) -> int:
         known = await find_fault(reading)
     if known is None or (known.fault == MailboxFault.LIMIT and known.age < LIMITS_END_WITHIN):
         return 0
-    try:
-        await mailer.check(sender)
-    except (SMTPException, OSError):
-        return 0
-    async with database.begin() as work:
-        await note_fault(work, None)
+    if await mailer.lets_in(sender):
+        async with database.begin() as work:
+            await note_fault(work, None)
     return 0

@@ -103,7 +103,7 @@ async def test_a_letter_outlasts_a_mailbox_that_refuses_and_the_alarm_ends_by_it
     await office.run_timer("watch_mailbox")
     for _ in range(2):
         assert await office.scalar("SELECT count(*) FROM mailbox_faults") == 0
-        await office.go_to_office_hours(2)
+        assert await office.scalar("UPDATE letters SET due_at = procedure_now() RETURNING true")
         await office.run_timer("send_letters")
         box.refusals = {}
     assert len(box.to(ADDRESS)) == 1

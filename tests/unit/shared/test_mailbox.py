@@ -2,7 +2,7 @@
 
 import pytest
 
-from services.notifications.domain.mailbox import MailboxFault, fault_in
+from shared.kernel.mailbox import MailboxFault, fault_in
 
 PASSWORD, LIMIT, SENDER, AWAY = MailboxFault
 
