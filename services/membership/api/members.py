@@ -49,6 +49,20 @@ COLUMNS = (
     *("legal_representative", "contact_email", "contact_phone", "unreachable", "group", "version"),
 )
 
+Words = Annotated[
+    Line | None,
+    Query(
+        description="Words in present or former names, or the start or four characters of a present or former identifier. For registrars, also words in the"
+        " contacts, and in the names and accounts of representatives. For them and secretaries, also in the extras."
+    ),
+]
+Lacks = Annotated[
+    Lack | None,
+    Query(
+        description="Only for registrars and secretaries: members without an e-mail address, or `anything`: also those without a"
+        " sector or a legal representative."
+    ),
+]
 Function = Annotated[
     Line | None,
     Query(
@@ -69,13 +83,7 @@ async def list_members(
         Day | None, Query(description="Show the end of this day, as known now. Default: today.")
     ] = None,
     sector: Annotated[SectorKey | None, Query()] = None,
-    q: Annotated[
-        Line | None,
-        Query(
-            description="Words in present or former names, or the start or four characters of a present or former identifier. For registrars, also words in the"
-            " contacts, and in the names and accounts of representatives. For them and secretaries, also in the extras."
-        ),
-    ] = None,
+    q: Words = None,
     represented: Annotated[
         bool | None,
         Query(
@@ -86,13 +94,7 @@ async def list_members(
         bool,
         Query(description="Only for registrars: members with an entry that needs a second one."),
     ] = False,
-    lacks: Annotated[
-        Lack | None,
-        Query(
-            description="Only for registrars and secretaries: members without an e-mail address, or `anything`: also those without a"
-            " sector or a legal representative."
-        ),
-    ] = None,
+    lacks: Lacks = None,
     function: Function = None,
     status: Annotated[MembershipStatus, Query()] = MembershipStatus.MEMBER,
     sort: Annotated[MemberOrder, Query()] = MemberOrder.OLDEST_ENTRY,
