@@ -45,6 +45,7 @@ LISTS = {
     "mandates": "member guest: mandates?limit=200",
     "notices": f"member {OFFICERS}: inbox?unread=true&limit=30",
     "founding": "signed-in: founding",
+    "days_off": "secretary: days-off",
     "submitted": "member guest: applications?status=submitted&limit=20",
     "complaints": "guest: reports?limit=20",
     "incomplete": f"registrar: {INCOMPLETE}&limit=1",
@@ -148,6 +149,8 @@ def _in_lists(found: Mapping[str, Any]) -> Iterator[Duty]:
     if _listed(found["incomplete"]):
         count = found["incomplete"]["total"]
         yield Duty(INCOMPLETE, "duty.incomplete", (f"{count}家", str(count)))
+    if year := (found["days_off"] or {}).get("missing_year"):
+        yield Duty(f"days-off?year={year}", "duty.days_off", (f"{year}年", str(year)))
     if _listed(found["receivers"]):
         yield Duty("operator#receivers", "duty.receivers")
 

@@ -1,21 +1,25 @@
 """The handlers for events of other services."""
 
+from functools import partial
+
 from services.membership.domain.particulars import Particulars
 from services.membership.domain.period import Annulment, AnnulmentOutcome, Cancellation
 from services.membership.store.bulletins import keep_checkpoint
 from services.membership.store.convention import keep_version
 from services.membership.usecases import endings, members, rolls
+from services.membership.usecases.days_off import follow_days
 from shared.contracts.amendments import (
     ConventionDescribed,
     ConventionFounded,
     RollRequested,
     RulebookInForce,
 )
+from shared.contracts.amendments_days import DaysEntered
 from shared.contracts.cases import CancellationDecided, MeasureAnnulled
 from shared.contracts.notifications import LogSigned
 from shared.db.rulebooks import keep_rulebook
 from shared.db.work import Work
-from shared.kernel.actor import Subject
+from shared.kernel.actor import Issuer, Subject
 from shared.messaging.handler import Reactions, each
 
 
@@ -87,3 +91,8 @@ REACTIONS: Reactions = {
     ConventionDescribed: [each(when_convention_described_keep_version)],
     ConventionFounded: [each(when_convention_founded_enter_initiating_units)],
 }
+
+
+def reactions(issuer: Issuer) -> Reactions:
+    """All reactions. ``issuer`` says whether the signatories of an application have addresses."""
+    return {**REACTIONS, DaysEntered: [each(partial(follow_days, issuer))]}

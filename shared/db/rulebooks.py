@@ -1,16 +1,18 @@
 """A service's copy of the rulebook, which amendments publishes. Until it arrives, the reference rulebook applies."""
 
+from datetime import date
 from typing import Any
 
-from sqlalchemy import Column, Integer, Row, Table, bindparam, select
+from sqlalchemy import ARRAY, Column, Date, Integer, Row, Table, bindparam, select
 
 from shared.contracts.amendments import RatioValue, RulebookInForce, TermValue
+from shared.contracts.amendments_days import DaysEntered
 from shared.db.base import Instant, ValueJson, new_metadata
 from shared.db.statements import NOW
 from shared.db.work import Reading, Work
 from shared.kernel.ratio import Ratio
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook, Sector
-from shared.kernel.terms import Term
+from shared.kernel.terms import EnteredDays, Term
 
 metadata = new_metadata()
 
@@ -23,9 +25,26 @@ rulebooks = Table(
     Column("sectors", ValueJson(tuple[Sector, ...]), nullable=False),
 )
 
-_NEWEST = select(rulebooks).order_by(rulebooks.c.version.desc()).limit(1)
+entered_days = Table(
+    "entered_days",
+    metadata,
+    Column("version", Integer, primary_key=True),
+    Column("days_off", ARRAY(Date), nullable=False),
+    Column("working_days", ARRAY(Date), nullable=False),
+)
+"""Each row has all days. They are no entries of the rulebook, whose versions are sealed and can begin on a later day."""
+
+_DAYS = select(entered_days).order_by(entered_days.c.version.desc()).limit(1)
+_WITH_DAYS = select(
+    rulebooks,
+    *(
+        _DAYS.with_only_columns(entered_days.c[name]).scalar_subquery().label(name)
+        for name in ("days_off", "working_days")
+    ),
+)
+_NEWEST = _WITH_DAYS.order_by(rulebooks.c.version.desc()).limit(1)
 _IN_FORCE = _NEWEST.where(rulebooks.c.in_force_at <= NOW)
-_ONE = select(rulebooks).where(rulebooks.c.version == bindparam("version"))
+_ONE = _WITH_DAYS.where(rulebooks.c.version == bindparam("version"))
 
 
 async def keep_rulebook(work: Work, event: RulebookInForce) -> None:
@@ -41,6 +60,18 @@ async def keep_rulebook(work: Work, event: RulebookInForce) -> None:
             "sectors": tuple(Sector(s.key, s.name_zh, s.name_en) for s in event.sectors),
         },
     )
+
+
+async def keep_days(work: Work, event: DaysEntered) -> dict[date, date]:
+    """Store the entered days. Returns the last days that must move, each with the day to which it goes."""
+    await work.save(entered_days, event.model_dump(include=set(entered_days.c.keys())))
+    return (await rulebook_in_force(work)).moves(event.changed, work.today)
+
+
+async def newest_days(reading: Reading) -> tuple[int, EnteredDays]:
+    """The entered days and their version, also before there is a rulebook."""
+    row = await reading.row(_DAYS)
+    return (row.version, _days(row)) if row else (0, EnteredDays())
 
 
 async def rulebook_in_force(reading: Reading) -> Rulebook:
@@ -64,7 +95,11 @@ def _rulebook(row: Row[Any] | None) -> Rulebook:
     if row is None:
         return REFERENCE_RULEBOOK
     entries = (*REFERENCE_RULEBOOK.entries.values(), *row.entries)
-    return Rulebook(row.version, entries, row.sectors)
+    return Rulebook(row.version, entries, row.sectors, _days(row))
+
+
+def _days(row: Row[Any]) -> EnteredDays:
+    return EnteredDays(frozenset(row.days_off or ()), frozenset(row.working_days or ()))
 
 
 def _value(value: RatioValue | TermValue) -> Ratio | Term:

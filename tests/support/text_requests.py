@@ -77,6 +77,15 @@ async def issue_interpretation(_: World) -> Request:
     return Request("POST", "/v1/interpretations", Who.SECRETARY, MEANING)
 
 
+async def read_days_off(_: World) -> Request:
+    return Request("GET", "/v1/days-off", Who.PUBLIC)
+
+
+async def enter_days_off(world: World) -> Request:
+    year = (await world.as_(Who.PUBLIC).get("/v1/days-off"))["year"]
+    return Request("POST", "/v1/days-off", Who.SECRETARY, {"year": year, "days_off": "12月31日"})
+
+
 async def list_interpretations(_: World) -> Request:
     return Request("GET", "/v1/interpretations", Who.PUBLIC)
 
@@ -102,6 +111,8 @@ TEXT_REQUESTS = (
     sign_convention,
     publish_convention,
     issue_interpretation,
+    read_days_off,
+    enter_days_off,
     list_interpretations,
     read_interpretation,
 )

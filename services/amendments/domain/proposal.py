@@ -4,7 +4,7 @@ All units that are members when the ballot opens are on its roll. After the clos
 number of units on the roll.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
 from zoneinfo import ZoneInfo
@@ -31,7 +31,7 @@ from services.amendments.domain.lifecycle import (
 from services.amendments.domain.tally import Rule, Tally
 from shared.kernel.actor import Actor, Role, Subject
 from shared.kernel.rulebook import Rulebook
-from shared.kernel.terms import OPENING, civil_day, end_of, morning_of
+from shared.kernel.terms import OPENING, civil_day, end_of, morning_of, moved_end
 
 EXTENSION_TERM, REMINDER_SHARE = "ballot.extension_term", "ballot.reminder_share"
 PUBLICATION_REMINDERS = (timedelta(days=10) - OPENING, timedelta(days=3) - OPENING)
@@ -39,6 +39,11 @@ PUBLICATION_REMINDERS = (timedelta(days=10) - OPENING, timedelta(days=3) - OPENI
 
 VOTE_REMINDERS = (timedelta(days=4) - OPENING, timedelta(days=1) - OPENING)
 """The same for units that have not voted: three days before the last day, and on it. Their silence counts as a "no"."""
+
+CALENDAR = Subject("gongyue", "days-off")
+"""Extends a ballot whose last day has become a day off. It is no person, so nobody loses a vote by it."""
+
+DAY_OFF = "最后一日是休息日，顺延至下一个工作日。The last day is a day off, and moves to the next working day."
 
 
 @dataclass(frozen=True, slots=True)
@@ -181,6 +186,26 @@ class Proposal:
         self.due_at = closes_at
         if self.remind_at is None:
             self.note_reminder(now)
+
+    def move_last_day(self, moves: Mapping[date, date], now: datetime, zone: ZoneInfo) -> bool:
+        """End the running stage later if ``moves`` has its last day. Returns whether it has.
+
+        The public record of a ballot must explain its close, so this is an extension there.
+        """
+        if self.due_at is None or self.due_at <= now:
+            return False
+        ends_at = moved_end(self.due_at, moves, zone)
+        if ends_at == self.due_at:
+            return False
+        self.due_at, self.updated_at = ends_at, now
+        self.version += 1
+        if self.status is ProposalStatus.OPEN:
+            self.extensions = (*self.extensions, Extension(ends_at, DAY_OFF, CALENDAR, now))
+        if self.status is ProposalStatus.ADOPTED:
+            self.promulgate_by = civil_day(ends_at - ends_at.resolution, zone)
+        if self.remind_at is None:
+            self.note_reminder(now)
+        return True
 
     def check_takes_votes(self, at: datetime) -> None:
         """Check that the ballot is open at the instant ``at``. Raises VotingNotOpen and VotingClosed."""

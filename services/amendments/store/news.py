@@ -39,6 +39,15 @@ _TO_REMIND = (
 _NEXT_REMINDER = select(func.min(versions.c.remind_at)).where(versions.c.remind_at > NOW)
 
 
+async def was_announced(work: Work, occasion: str) -> bool:
+    """True if there was an event about ``occasion``."""
+    return bool(
+        await work.value(
+            "SELECT true FROM announcement_counts WHERE aggregate_id = :occasion", occasion=occasion
+        )
+    )
+
+
 async def undescribed(work: Work) -> list[int]:
     """The versions that one of the first releases has published, before an upgrade or after the way back."""
     types = {"described": ConventionDescribed.type, "promulgated": ConventionPromulgated.type}

@@ -1,7 +1,7 @@
 """Queries on proposals and their supporters."""
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any
 
 from sqlalchemy import (
@@ -146,6 +146,18 @@ async def next_due(work: Work) -> datetime | None:
     """The next instant at which a stage of any proposal ends, or None."""
     instant: datetime | None = await work.value(_NEXT_DUE)
     return instant
+
+
+async def ids_ending_on(work: Work, days: Sequence[date]) -> list[str]:
+    """The ids of the proposals whose stage has one of ``days`` as its last day."""
+    rows = await work.rows(
+        """
+        SELECT id FROM proposals
+        WHERE CAST(timezone(:zone, due_at) AS date) - 1 = ANY(CAST(:days AS date[])) ORDER BY id
+        """,
+        days=days,
+    )
+    return [row.id for row in rows]
 
 
 async def ids_to_remind(work: Work) -> Sequence[str]:

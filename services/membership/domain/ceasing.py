@@ -48,7 +48,7 @@ def under_house_rules(act: RegisteredAct, rulebook: Rulebook) -> RegisteredAct:
         act,
         confirmed_by=None if rulebook.has_four_eyes else act.entered_by,
         # too short terms were always refused
-        objection_term=Wait(rulebook.given_term(OBJECTION_TERM), rulebook.countries),
+        objection_term=Wait(rulebook.given_term(OBJECTION_TERM), rulebook.countries, rulebook.days),
     )
 
 

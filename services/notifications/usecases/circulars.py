@@ -204,7 +204,7 @@ async def remind_to_acknowledge(work: Work) -> int:
     rulebook = await rulebook_in_force(work)
     circular.remind_on = next_reminder(row.acknowledge_by.on, work.today, rulebook)
     await circulars.save_circular(work, circular)
-    await _remind(work, circular, row)
+    await ask_to_acknowledge(work, circular, row)
     return 1
 
 
@@ -216,11 +216,11 @@ async def remind_of_circular(work: Work, circular_id: str, expected: Expected) -
         midnight = end_of(work.today, work.zone)
         raise RemindedToday(retry_after=ceil((midnight - work.now).total_seconds()))
     await circulars.save_circular(work, circular)
-    await _remind(work, circular, await queries.circular_with_reach(work, circular_id))
+    await ask_to_acknowledge(work, circular, await queries.circular_with_reach(work, circular_id))
     return circular
 
 
-async def _remind(work: Work, circular: Circular, row: Any) -> None:
+async def ask_to_acknowledge(work: Work, circular: Circular, row: Any) -> None:
     """``row``: the circular with its notice."""
     rows = await work.rows(
         addressees(circular.content.audience.kind, Acknowledgements.OUTSTANDING), id=row.notice_id

@@ -138,6 +138,22 @@ async def change_a_house_rule(they: Visitor) -> None:
     await they.sees("Answer to the inspection: 35 days")
 
 
+async def enter_days_off(they: Visitor) -> None:
+    """The secretary enters a holiday and takes it back. A registrar agrees to both."""
+    year = (await they.today()).year + 1
+    await they.become("secretary")
+    await they.open(f"/days-off?year={year}")
+    await they.do("Save the days", {"days_off": "8月16日至17日放假。8月21日上班。"})
+    await they.sees(f"{year}-08-16 to {year}-08-17")
+    await agree_as(they, "registrar")
+    await they.become("secretary")
+    await they.open(f"/days-off?year={year}")
+    await they.follow("Take back")
+    await they.do("Save the days")
+    await they.sees("as if never entered")
+    await agree_as(they, "registrar")
+
+
 async def explain_the_convention(they: Visitor) -> None:
     """The secretary interprets an article and corrects a translation (Art. 30)."""
     await they.become("secretary")

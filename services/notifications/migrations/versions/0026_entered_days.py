@@ -1,0 +1,16 @@
+"""The days off that the office has entered."""
+
+from alembic import op
+
+from shared.db.migrations import create_entered_days
+
+revision = "0026"
+down_revision = "0025"
+
+
+def upgrade() -> None:
+    create_entered_days()
+
+
+def downgrade() -> None:
+    op.drop_table("entered_days")
