@@ -4,15 +4,15 @@ import asyncio
 import csv
 import io
 import re
-from collections.abc import AsyncIterator, Collection, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
 from deploy.portal.api import Api, Refused
 from deploy.portal.choices import reference_of
 from deploy.portal.pages import SECTIONS
+from deploy.portal.receivers import units_with
 from deploy.portal.words import Words, table
-from shared.http.paging import MOST
 from shared.http.spreadsheet import as_csv, as_xlsx
 from shared.kernel.codes import in_groups
 
@@ -72,8 +72,7 @@ async def read_sheet(
 ) -> bytes:
     """All items of the list at ``path`` as a file with this ``ending``, csv or xlsx. Raises Refused."""
     sheet = sheet_at(path)
-    listed = _by_post(api, path) if sheet.path == BY_POST else _all(api, path, filters)
-    items = [item async for item in listed]
+    items = await (_by_post(api, path) if sheet.path == BY_POST else api.every(path, filters))
     if sheet.path == ADDRESSEES:
         items = [
             {**one, "status": "acknowledged" if one["acknowledged_at"] else "not_acknowledged"}
@@ -86,7 +85,7 @@ async def read_sheet(
         own = {name for item in items for name in _own(item)}
         columns[columns.index("id") : columns.index("id")] = sorted(own)
     ids = {item[name] for item in items for name in UNITS if name in columns and item.get(name)}
-    cells = _Cells(words, await _units(api.as_public(), ids))
+    cells = _Cells(words, await units_with(api, ids))
     return await asyncio.to_thread(cells.file, sheet, columns, items, ending)
 
 
@@ -103,35 +102,15 @@ def letters_of(file: str, words: Words) -> bytes:
     return _Cells(words, {}).file(LETTERS, LETTERS.columns.split(), items, "csv")
 
 
-async def _all(api: Api, path: str, filters: Mapping[str, str]) -> AsyncIterator[Json]:
-    asked = {**filters, "limit": MOST}
-    while asked:
-        page = (await api.send("GET", path, params=asked)).body
-        for item in page["items"]:
-            yield item
-        asked = {**asked, "cursor": page["next_cursor"]} if page["next_cursor"] else {}
-
-
-async def _by_post(api: Api, path: str) -> AsyncIterator[Json]:
-    addressees = _all(api, f"{path.rpartition('/')[0]}/addressees", {})
-    ids = {one["member_id"] async for one in addressees}
-    async for unit in _all(api, "members", {"lacks": "contact_email"}):
-        if unit["id"] in ids:
-            yield unit
+async def _by_post(api: Api, path: str) -> list[Json]:
+    addressees = await api.every(f"{path.rpartition('/')[0]}/addressees", {})
+    ids = {one["member_id"] for one in addressees}
+    units = await api.every("members", {"lacks": "contact_email"})
+    return [unit for unit in units if unit["id"] in ids]
 
 
 def _own(unit: Json) -> dict[str, str]:
     return {OWN + one["column"]: one["text"] for one in (unit["extras"] or {}).get("others", ())}
-
-
-async def _units(api: Api, ids: Collection[str]) -> dict[str, Json]:
-    """The present and former members with these ``ids``, from the pages of the register."""
-    found: dict[str, Json] = {}
-    for status in ("member", "ceased"):
-        if len(found) < len(ids):
-            units = _all(api, "members", {"status": status})
-            found |= {unit["id"]: unit async for unit in units if unit["id"] in ids}
-    return found
 
 
 @dataclass(frozen=True, slots=True)
