@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from sqlalchemy import Text, bindparam, func, select
+from sqlalchemy import Text, any_, bindparam, func, select
 
 from services.membership.store.tables import extras, members, periods
 
@@ -15,22 +15,26 @@ def _same(function: Any) -> Any:
     return func.regexp_replace(func.searchable(function), "(?<=.)单位$", "")
 
 
-_parts = (
-    select(extras.c.member_id, func.regexp_split_to_table(extras.c.text, BETWEEN).label("text"))
+# Thousands of units share a few texts, and comparing spellings is slow. So each text is read once.
+_cells = (
+    select(extras.c.text, func.array_agg(extras.c.member_id).label("ids"))
     .where(extras.c.name == "function")
+    .group_by(extras.c.text)
     .subquery()
 ).c
+_parts = (
+    select(_cells.ids, func.regexp_split_to_table(_cells.text, BETWEEN).label("text")).subquery()
+).c
 _held = select(
-    _parts.member_id,
+    func.unnest(_parts.ids).label("member_id"),
     func.btrim(_parts.text, " \u3000", type_=Text).label("text"),
     _same(_parts.text).label("same"),
 ).subquery()
+_ASKED = select(_same(bindparam("function", type_=Text))).scalar_subquery()
+_HOLDERS = select(func.unnest(_parts.ids)).where(_same(_parts.text) == _ASKED)
 
-HAS_FUNCTION = members.c.id.in_(
-    select(_held.c.member_id).where(
-        _held.c.same == select(_same(bindparam("function", type_=Text))).scalar_subquery()
-    )
-)
+# As an array, it is computed once, whatever PostgreSQL expects of the other conditions.
+HAS_FUNCTION = members.c.id == any_(func.array(_HOLDERS.scalar_subquery()))
 """SQL condition: a row of ``members`` has the parameter ``function``."""
 
 _count = func.count(_held.c.member_id.distinct())
