@@ -34,7 +34,7 @@ demo: $(INSTALLED) ## play the main job on a suite of its own, and end
 	@$(PYTHON) -m deploy.cli demo
 
 .PHONY: pictures
-pictures: $(INSTALLED) ## take the pictures of the README (needs Chromium)
+pictures: $(INSTALLED) ## take the pictures of the README and of “Help” (needs Chromium)
 	@$(PYTHON) -m tests.support.pictures
 
 .PHONY: up

@@ -11,6 +11,7 @@ from starlette.responses import HTMLResponse, Response
 from deploy.portal.api import Api
 from deploy.portal.app import HERE, POLICY
 from deploy.portal.association import KnownAssociation
+from deploy.portal.manual import chapter_for
 from deploy.portal.pages import GROUPS, SECTIONS
 from deploy.portal.words import Words
 from deploy.provider.protocol import PREFIX
@@ -44,6 +45,7 @@ class Frame:
                 path=path,
                 sections=SECTIONS,
                 groups=GROUPS,
+                chapter_for=chapter_for,
                 **shown,
             )
             return HTMLResponse(page, status, HEADERS)

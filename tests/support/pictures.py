@@ -1,14 +1,17 @@
-"""Makes the picture of the README in each language: ``make pictures``."""
+"""Makes the pictures of the README and of “Help” in each language: ``make pictures``."""
 
 import asyncio
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from playwright.async_api import Page
 from rich.console import Console
 
+from deploy.embedded.meeting import INVITATION
 from deploy.embedded.playing import fill_example
 from deploy.embedded.postgres import EmbeddedPostgres
 from deploy.embedded.suite import EmbeddedSuite, prepare, serving
+from deploy.portal.app import HERE
 from shared import logs
 from tests.support.browser import chromium
 
@@ -17,9 +20,47 @@ FILES = {"en": "ballot.png", "zh": "ballot.zh-CN.png"}
 WIDTH, MARGIN = 1280, 24
 LEFT_OUT = ".people, .try { display: none !important }"
 
+OF_THE_MANUAL = {
+    "home": ("secretary", "/", ".work", "main > section"),
+    "import": ("registrar", "/imports", "main .card", "main .card"),
+    "application": ("registrar", "/try/application", "main .over", "main .actions"),
+    "replies": ("secretary", "/notices", "main h1", "main tbody tr:nth-child(2)"),
+    "report": ("secretary", "/figures", "main h1", "main section"),
+    "ballot": ("secretary", "/try/recount", "main .over", ".verdict"),
+}
+"""For each picture: who looks at which page, and the elements with which it begins and ends."""
+
+NARROW, WITH_MENU = 720, 960
+"""Narrow pictures can be read on a phone, and are small files."""
+
+
+async def take_for_the_manual(page: Page, url: str, language: str) -> None:
+    """Save them among the files of the pages, which every deployment has."""
+    for name, (person, path, first, last) in OF_THE_MANUAL.items():
+        width = WITH_MENU if first == ".work" else NARROW
+        await page.set_viewport_size({"width": width, "height": 2000})
+        await page.goto(f"{url}/sign-in?login_hint={person}&to=/{language}{path}")
+        if name == "replies":
+            await page.get_by_role("link", name=INVITATION["title"][language]).click()
+            await page.goto(f"{page.url}/replies")
+        await page.add_style_tag(content=LEFT_OUT)
+        await page.evaluate("scrollTo(0, 0)")
+        start, end = [await page.locator(one).first.bounding_box() for one in (first, last)]
+        assert start
+        assert end
+        top = max(0, start["y"] - MARGIN / 2)
+        height = end["y"] + end["height"] + MARGIN / 2 - top
+        await page.screenshot(
+            path=HERE / "static" / "help" / f"{name}.{language}.png",
+            clip={"x": 0, "y": top, "width": width, "height": height},
+        )
+
 
 async def take_pictures(suite: EmbeddedSuite, keys: Path) -> None:
-    """Fill the suite with the example association, and show its open ballot as member A sees it, down to what changes."""
+    """Fill the suite with the example association, and show its open ballot as member A sees it, down to what changes.
+
+    Then take the pictures of the manual.
+    """
     async with serving(suite), chromium() as browser:
         await fill_example(suite, Console(quiet=True), keys)
         page = await browser.new_page(viewport={"width": WIDTH, "height": WIDTH}, bypass_csp=True)
@@ -31,6 +72,8 @@ async def take_pictures(suite: EmbeddedSuite, keys: Path) -> None:
             await page.screenshot(
                 path=FOLDER / name, clip={"x": 0, "y": 0, "width": WIDTH, "height": end + MARGIN}
             )
+        for language in FILES:
+            await take_for_the_manual(page, suite.url, language)
 
 
 def main() -> None:

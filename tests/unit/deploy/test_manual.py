@@ -1,0 +1,71 @@
+"""The manual behind “Help” says what the pages say."""
+
+import re
+from pathlib import Path
+
+import pytest
+from jinja2 import Environment, FileSystemLoader
+
+from deploy.portal import manual
+from deploy.portal.app import HERE
+from deploy.portal.pages import ALL_PAGES
+from deploy.portal.words import LANGUAGES
+from tests.support.pictures import OF_THE_MANUAL
+from tests.unit.deploy.test_everyday_words import JARGON
+
+each_language = pytest.mark.parametrize("language", LANGUAGES)
+
+
+def outline(language: str) -> list[str]:
+    """All that is the same in each language: headings, steps, listed words, links and pictures, in their order."""
+    parts = re.findall(r"(?m)^#+ |^\d+\. |^- |`.+?`|]\(.+?\)", manual.source(language))
+    return [one if one[0] != "`" or manual.listed_words(one[1:-1]) else "quote" for one in parts]
+
+
+def test_both_languages_have_the_same_chapters_steps_links_and_pictures() -> None:
+    for zh, en in zip(*(" ".join(outline(one)).split("# ") for one in LANGUAGES), strict=True):
+        assert sorted(zh.split()) == sorted(en.split())
+    assert len(manual.chapters("zh")) <= 10
+
+
+@each_language
+def test_every_quoted_button_is_on_a_page(language: str) -> None:
+    files = [*HERE.glob("pages/**/*.html"), *Path("deploy/provider").glob("*.html")]
+    templates = "".join(file.read_text(encoding="utf-8") for file in files)
+    said = {*re.findall(r"(?<=[(, ]')[^'\n]+(?=')", templates)}
+    said |= {text.strip(" ·") for text in re.findall(r">([^<>]+)<", templates)}
+    quoted = re.findall(r"`(.+?)`", manual.source(language))
+    assert [one for one in quoted if not manual.listed_words(one) and one not in said] == []
+
+
+@each_language
+def test_the_pictures_are_those_that_are_taken_and_each_is_small_and_described(
+    language: str,
+) -> None:
+    shown = re.findall(r"!\[.{6,}]\((\w+)\)", manual.source(language))
+    files = {file.name: file.stat().st_size for file in HERE.glob(f"static/help/*.{language}.png")}
+    assert sorted(shown) == sorted(OF_THE_MANUAL)
+    assert files.keys() == {f"{name}.{language}.png" for name in shown}
+    assert max(files.values()) < 100_000
+
+
+@each_language
+def test_the_manual_has_no_jargon_and_no_markdown_is_left_over(language: str) -> None:
+    for chapter in manual.chapters(language).values():
+        text = re.sub(r"<.*?>", "", chapter.body)
+        assert not JARGON.findall(text)
+        assert not re.findall(r".{0,10}[*`\[\]].{0,10}", text)
+
+
+@pytest.mark.parametrize(("message", "chapter"), [("", "/help"), ("Wrong code", "/help/trouble")])
+def test_the_page_to_sign_in_has_help_in_both_languages(message: str, chapter: str) -> None:
+    loader = FileSystemLoader(["deploy/provider", HERE / "pages"])
+    template = Environment(loader=loader, autoescape=True).get_template("page.html")
+    page = template.render(association={}, step="address", message=message)
+    assert chapter in manual.CHAPTERS
+    assert re.findall(r'href="(/\w+/help.*?)"', page) == [f"/zh{chapter}", f"/en{chapter}"]
+
+
+def test_each_page_that_a_chapter_is_about_exists() -> None:
+    named = {page for pages in manual.CHAPTERS.values() for page in pages.split()}
+    assert named - {page.path.split("/")[1] for page in ALL_PAGES} == {"codes"}  # the provider's
