@@ -7,7 +7,7 @@ from zipfile import ZipFile
 import pytest
 
 from deploy.portal.file_names import with_ending
-from deploy.portal.sheets import ADDRESSEES, LETTERS, SHEETS
+from deploy.portal.sheets import ADDRESSEES, BY_POST, LETTERS, SHEETS
 from deploy.portal.words import Words
 from tests.support.postgres import ZONE
 
@@ -71,4 +71,4 @@ def test_every_column_is_a_field_of_its_list(documents: list[dict[str, Any]]) ->
                 for above, _, name in (c.rpartition(".") for c in sheet.columns.split()):
                     fields = fields_of(item[above], named) if above else item
                     assert name in fields or f"{name}_zh" in fields, (sheet.path, name)
-    assert seen == SHEETS.keys()
+    assert seen == SHEETS.keys() - {BY_POST}  # it joins two lists
