@@ -8,11 +8,13 @@ from openpyxl import load_workbook
 
 from deploy.portal.lists import COLUMNS, empty_list
 from deploy.portal.words import Words
-from services.membership.domain.columns import REPRESENTATIVE_EMAIL, meaning_of
+from services.membership.domain.columns import REPRESENTATIVE_EMAIL, found_table
+from services.membership.domain.extras import with_extras
 
 
 @pytest.mark.parametrize("language", ["zh", "en"])
 def test_an_import_knows_every_column_and_can_let_people_sign_in(language: str) -> None:
     content = empty_list(Words(language, ZoneInfo("Asia/Shanghai")), with_addresses=True)
     (names,) = load_workbook(BytesIO(content)).active.values
-    assert tuple(map(meaning_of, names)) == (*COLUMNS, REPRESENTATIVE_EMAIL)
+    table = with_extras(found_table([(1, names)]))
+    assert tuple(table.meanings) == (*COLUMNS, REPRESENTATIVE_EMAIL)
