@@ -17,21 +17,21 @@ from deploy.portal.pages import DECIDERS, OFFICERS, SECTIONS, Page
 from deploy.portal.words import acts, names
 
 CHAPTERS = {
-    "/help": "association founding",
-    "/help/daily": "inbox agenda petitions receivers mandates webhook-endpoints deliveries",
-    "/help/officers": "officers pending-acts codes",
-    "/help/members": "members imports claim-codes",
-    "/help/applications": "applications join endings bulletins",
-    "/help/circulars": "circulars notices",
-    "/help/cases": "disputes reports complain violation-cases case-results inspections assessments recusals statistics",
-    "/help/amendments": "convention proposals proposal-drafts interpretations rulebook",
-    "/help/year": "days-off figures",
-    "/help/trouble": "operator",
+    "/help": "/association /founding",
+    "/help/daily": "/inbox /agenda /petitions /receivers /mandates /webhook-endpoints /deliveries",
+    "/help/officers": "/officers /pending-acts /codes",
+    "/help/members": "/members /imports /claim-codes",
+    "/help/applications": "/applications /join /endings /bulletins",
+    "/help/circulars": "/circulars /notices",
+    "/help/cases": "/disputes /reports /complain /violation-cases /case-results /inspections /assessments /recusals /statistics",
+    "/help/amendments": "/convention /proposals /proposal-drafts /interpretations /rulebook",
+    "/help/year": "/days-off /figures",
+    "/help/trouble": "/operator",
 }
 """The chapters in their order, each with the pages whose “Help” opens it."""
 
 FURTHER_PAGES = tuple(Page(path, "help", {}) for path in CHAPTERS if path != "/help")
-_OPENED_BY = {page: path for path, pages in CHAPTERS.items() for page in pages.split()}
+_OPENED_BY = {page[1:]: path for path, pages in CHAPTERS.items() for page in pages.split()}
 _ONLY_FOR = {one.path: one.who for one in SECTIONS if one.who} | {
     "inbox": f"member {OFFICERS}",
     "pending-acts": DECIDERS,

@@ -67,5 +67,5 @@ def test_the_page_to_sign_in_has_help_in_both_languages(message: str, chapter: s
 
 
 def test_each_page_that_a_chapter_is_about_exists() -> None:
-    named = {page for pages in manual.CHAPTERS.values() for page in pages.split()}
+    named = {page[1:] for pages in manual.CHAPTERS.values() for page in pages.split()}
     assert named - {page.path.split("/")[1] for page in ALL_PAGES} == {"codes"}  # the provider's
