@@ -58,11 +58,13 @@ def fields_of(schema: dict[str, Any], named: dict[str, Any]) -> dict[str, Any]:
 def test_every_column_is_a_field_of_its_list(documents: list[dict[str, Any]]) -> None:
     """Else it would be empty, and nobody would notice."""
     seen = set()
+    read_from = {BY_POST: "members"}
     for document in documents:
         named = document["components"]["schemas"]
         for path, methods in document["paths"].items():
             parts = ("*" if part.startswith("{") else part for part in path.split("/")[2:])
-            if sheet := SHEETS.get("/".join(parts)):
+            at = "/".join(parts)
+            for sheet in (s for s in SHEETS.values() if read_from.get(s.path, s.path) == at):
                 seen.add(sheet.path)
                 page = methods["get"]["responses"]["200"]["content"]["application/json"]["schema"]
                 item = fields_of(fields_of(page, named)["items"], named)
@@ -71,4 +73,4 @@ def test_every_column_is_a_field_of_its_list(documents: list[dict[str, Any]]) ->
                 for above, _, name in (c.rpartition(".") for c in sheet.columns.split()):
                     fields = fields_of(item[above], named) if above else item
                     assert name in fields or f"{name}_zh" in fields, (sheet.path, name)
-    assert seen == SHEETS.keys() - {BY_POST}  # it joins two lists
+    assert seen == SHEETS.keys()
