@@ -9,7 +9,7 @@ from datetime import date, datetime
 from zoneinfo import ZoneInfo
 
 from services.amendments.domain.lifecycle import ProposalStatus
-from services.amendments.domain.proposal import Proposal
+from services.amendments.domain.proposal import CALENDAR, Proposal
 from shared.kernel.errors import Refusal
 from shared.kernel.ratio import Ratio
 from shared.kernel.rulebook import Rulebook
@@ -87,8 +87,8 @@ def on_extensions(
     key: str, ballots: Sequence[Proposal], rulebook: Rulebook, zone: ZoneInfo
 ) -> Effect:
     """The effect of another limit for the extensions of ballots."""
-    asked = sum(len(ballot.extensions) for ballot in ballots)
-    granted = sum(len(replayed(ballot, rulebook, zone).extensions) for ballot in ballots)
+    asked = sum(map(_times_extended, ballots))
+    granted = sum(_times_extended(replayed(ballot, rulebook, zone)) for ballot in ballots)
     refused = asked - granted
     return _counted(
         key,
@@ -143,6 +143,11 @@ def replayed(ballot: Proposal, rulebook: Rulebook, zone: ZoneInfo) -> Proposal:
         except Refusal:
             continue
     return again
+
+
+def _times_extended(ballot: Proposal) -> int:
+    """A day off moves the close whatever the limit is."""
+    return sum(extension.by != CALENDAR for extension in ballot.extensions)
 
 
 def _counted(key: str, looked_at: int, changed: int, sentence: Text) -> Effect:

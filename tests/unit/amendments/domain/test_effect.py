@@ -47,6 +47,14 @@ def test_extensions_are_replayed_with_the_new_terms() -> None:
     assert replayed(ballot, shorter, ZONE).due_at != ballot.due_at
 
 
+def test_a_close_that_a_day_off_has_moved_is_never_too_long() -> None:
+    ballot = an_open_ballot()
+    days = [NOW.date() + timedelta(days=n) for n in range(90)]
+    assert ballot.move_last_day({day: day + timedelta(days=7) for day in days}, NOW, ZONE)
+    shorter = with_term("ballot.extension_term", 5)
+    assert on_extensions("ballot.extension_term", [ballot], shorter, ZONE).changed == 0
+
+
 def test_late_supporters_and_a_late_publication_are_counted() -> None:
     end = datetime(2026, 5, 1, tzinfo=ZONE)
     supports = [(end, end), (end, end - timedelta(seconds=1))]
