@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import date, datetime
+from typing import Any
 from zoneinfo import ZoneInfo
 
 from sqlalchemy import bindparam, select
@@ -14,7 +15,7 @@ from services.notifications.domain.circular import (
 )
 from services.notifications.domain.lifecycle import CircularStatus
 from services.notifications.domain.notice import Deadline, Wording
-from services.notifications.store.queries import inbox
+from services.notifications.store.queries import IS_UNANSWERED, inbox
 from services.notifications.store.tables import circulars, notices
 from shared.db.rows import from_row
 from shared.db.rulebooks import rulebook_in_force
@@ -33,7 +34,9 @@ _REMIND_ON = (
     .scalar_subquery()
     .label("remind_on")
 )
-_UNACKNOWLEDGED = inbox(frozenset({"owed"})).add_columns(_REMIND_ON)
+_UNACKNOWLEDGED = inbox(frozenset({"owed"})).add_columns(
+    _REMIND_ON, IS_UNANSWERED.label("is_unanswered")
+)
 
 
 async def coming(reading: Reading, actor: Actor, span: Span) -> list[Due]:
@@ -52,12 +55,20 @@ async def coming(reading: Reading, actor: Actor, span: Span) -> list[Due]:
     today = start_of(await reading.read_today(), reading.zone)
     found = (
         _acknowledgement(
-            f"inbox/{row.id}", row.title, row.acknowledge_by, row.remind_on, rulebook, reading.zone
+            f"inbox/{row.id}", row.title, _deadline(row), row.remind_on, rulebook, reading.zone
         )
         for row in rows
     )
     marked = (due if today < due.ends_at else replace(due, then=WAITING) for due in found)
     return [due for due in marked if span.overdue or due.then != WAITING]
+
+
+def _deadline(row: Any) -> Deadline:
+    """The last day of a notice, by the name of what the unit owes."""
+    deadline: Deadline = row.acknowledge_by
+    if not row.is_unanswered:
+        return deadline
+    return replace(deadline, basis=replace(deadline.basis, rule="circular.reply"))
 
 
 def _ahead(

@@ -133,7 +133,7 @@ _IS_UNACKNOWLEDGED = and_(
     notice_readings.c.acknowledged_at.is_(None),
     owes(bindparam("member_id", type_=IdText)),
 )
-_IS_UNANSWERED = and_(
+IS_UNANSWERED = and_(
     notices.c.questions.is_not(None),
     ~exists().where(
         replies.c.notice_id == notices.c.id,
@@ -155,7 +155,7 @@ _INBOX_FILTERS = {
     "wanted": _IS_WANTED,
     "unread": _IS_UNREAD,
     "unacknowledged": _IS_UNACKNOWLEDGED,
-    "owed": or_(_IS_UNACKNOWLEDGED, _IS_UNANSWERED),
+    "owed": or_(_IS_UNACKNOWLEDGED, IS_UNANSWERED),
     "category": notices.c.category == bindparam("category", type_=notices.c.category.type),
     "covered": is_covered(earlier=False),
     "earlier": and_(notices.c.register_version < _END_OF_MANDATE, is_covered(earlier=True)),

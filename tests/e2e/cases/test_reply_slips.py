@@ -67,6 +67,9 @@ async def test_a_system_hears_of_a_slip_and_is_reminded_until_it_replies(suite: 
         assert (notice["allowed_actions"], notice["reply"]) == (["reply"], None)
         assert not (await system.get("/v1/inbox?unacknowledged=true"))["items"]
         assert (await system.get("/v1/notifications-agenda"))["items"]
+        member = Reader.of_unit(suite, story.units[0])
+        assert "Fill in the reply slip" in await member.text("/")
+        assert "reply by" in await member.text("/inbox")
         await story.holder(Role.SECRETARY).act(slip.circular, "reminder")
 
         async def is_reminded() -> bool:
@@ -76,6 +79,7 @@ async def test_a_system_hears_of_a_slip_and_is_reminded_until_it_replies(suite: 
         assert not await story.inbox(1, "notifications.circular.acknowledgement_due")
         assert (await slip.reply(0, COMES))["reply"]["answers"] == COMES
         assert not (await system.get("/v1/notifications-agenda"))["items"]
+        assert "reply by" not in await member.text("/inbox")
 
 
 async def test_after_the_last_day_only_the_secretary_changes_a_reply(suite: Suite) -> None:
@@ -118,6 +122,7 @@ async def test_the_office_gets_sums_and_a_workbook_with_those_who_left(suite: Su
             return bool((await slip.table())[1]["has_left"])
 
         await eventually(has_left)
+        assert "reply by" not in await Reader.of_unit(suite, story.units[1]).text("/inbox")
         page = f"/notices/{slip.id}/replies"
         assert page in await office.html(page_of(slip.circular))
         text = await office.text(page, "zh")
