@@ -36,6 +36,9 @@ TOO_LARGE = {
     "zh": "{} 过大，尚未提交任何内容。请拆分或压缩该文件，其余内容已保留。",
     "en": "{} is too large, so nothing was handed in. Split it or make it smaller. The rest is kept.",
 }
+EMPTIED = ("contact_person", "postal_address")
+"""The API keeps these if they are left out. Their forms begin with the present text, so an empty field deletes it."""
+
 MOST_UNITS = 20
 ANY_FILE = "application/octet-stream"
 """The type of all files. The API looks into them, because each system has other names for the same types."""
@@ -143,7 +146,8 @@ class Forms:
             return lines or ([] if is_needed else self._empty(field))
         if field.kind == "member" and texts:
             return await self._member(texts[0], form)
-        return self._single(field, texts[0]) if texts else self._empty(field)
+        empty = None if field.path in EMPTIED and field.path in form else self._empty(field)
+        return self._single(field, texts[0]) if texts else empty
 
     async def _inner(self, field: Field, form: FormData) -> Any:
         """The value of a group or of rows."""

@@ -83,7 +83,7 @@ async def read_sheet(
     columns = [c for c in sheet.columns.split() if not c.startswith(hidden)]
     if sheet.path == "members":
         own = {name for item in items for name in _own(item)}
-        columns[columns.index("id") : columns.index("id")] = sorted(own)
+        columns[columns.index("id") : columns.index("id")] = await _in_order(api, own)
     ids = {item[name] for item in items for name in UNITS if name in columns and item.get(name)}
     cells = _Cells(words, await units_with(api, ids))
     return await asyncio.to_thread(cells.file, sheet, columns, items, ending)
@@ -107,6 +107,14 @@ async def _by_post(api: Api, path: str) -> list[Json]:
     ids = {one["member_id"] for one in addressees}
     units = await api.every("members", {"lacks": "contact_email"})
     return [unit for unit in units if unit["id"] in ids]
+
+
+async def _in_order(api: Api, own: set[str]) -> list[str]:
+    """The office's columns as its imported lists had them, and then by name. Only registrars can read the imports."""
+    imports = await api.every("imports", {}) if own and api.visitor.is_one_of("registrar") else []
+    done = sorted((one for one in imports if one["status"] == "done"), key=lambda one: one["id"])
+    listed = [OWN + name for one in done for name in one["extra_columns"]]
+    return [name for name in dict.fromkeys((*listed, *sorted(own))) if name in own]
 
 
 def _own(unit: Json) -> dict[str, str]:

@@ -43,7 +43,8 @@ WithExtras = Annotated[
     Query(
         description="Take the list as an office keeps it. Other columns become `extras` of the members. Only the name and the"
         " identifier are needed: other particulars stay empty, and the first day is today. In a list with changes but without"
-        " versions, an empty cell changes nothing, and a row cannot replace an extra that the unit has entered itself."
+        " versions, an empty cell changes nothing, and a row cannot replace an extra that the unit has entered itself, or an e-mail"
+        " address or a telephone number that has changed since the unit joined."
     ),
 ]
 

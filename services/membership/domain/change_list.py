@@ -4,7 +4,7 @@ The columns are those of the list that ``GET /v1/members`` gives out. The others
 changes the identifier or the days of a membership, because these need a second registrar.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from types import MappingProxyType
 from typing import Any
@@ -15,8 +15,9 @@ from services.membership.domain.errors import Problem
 from services.membership.domain.extras import Extra, extras_in
 from services.membership.domain.member import Member
 from services.membership.domain.member_list import OPTIONAL
-from services.membership.domain.particulars import Particulars
+from services.membership.domain.particulars import FIELDS, Particulars, ParticularsRow
 from shared.kernel.credit_code import normalised
+from shared.kernel.names import comparable
 
 CHANGEABLE = (
     *("legal_name_zh", "legal_name_en", "sectors", "group"),
@@ -34,6 +35,7 @@ SEPARATOR = "; "
 NEEDS_CORRECTION = "a list cannot change this: correct the entry of the member"
 NEEDS_ENDING = "a list cannot change this: record the ending of the member"
 ENTERED_BY_UNIT = "the unit has entered something else itself"
+NEWER_CONTACT = "the register may have a newer one"
 TWICE = "this unit is twice in the file"
 
 
@@ -128,6 +130,20 @@ def overruled(unit: ListedUnit, extras: Mapping[str, Extra]) -> Iterator[Problem
         is_other = unit.values.get(name, extra.text) != extra.text
         if extra.by_unit and is_other and not (unit.version or unit.found):
             yield Problem(name, ENTERED_BY_UNIT)
+
+
+def behind(
+    unit: ListedUnit, known: Particulars, history: Sequence[ParticularsRow]
+) -> Iterator[Problem]:
+    """Where a row without a version would replace an e-mail address or a telephone number that somebody has entered since.
+
+    The history does not say who that was. Mostly it was the unit, whose notices would then go to its old address.
+    """
+    first = min(history, key=lambda row: row.entered_version).particulars
+    for name in () if unit.version or unit.found else FIELDS["contact"]:
+        now, listed = _text(getattr(known, name)), _text(unit.values.get(name))
+        if listed and now != _text(getattr(first, name)) and comparable(listed) != comparable(now):
+            yield Problem(name, NEWER_CONTACT)
 
 
 def checked_unit(line: int, member_id: str, found: tuple[ListedChange, ...]) -> ListedUnit:

@@ -145,6 +145,11 @@ REASONS = {
         "The unit has entered something else itself. Both are shown below. To keep the unit's text, empty the cell. To replace it,"
         " change it on the page of the member.",
     ),
+    "the register may have a newer one": Text(
+        "该单位加入后，此项已有修改，名单上的可能是旧的，两者见下表。要保留名册所载的，请清空此单元格；要替换，请在该单位的页面修改。",
+        "This was changed after the unit joined, so the list may be older. Both are shown below. To keep what the register says,"
+        " empty the cell. To replace it, change it on the page of the member.",
+    ),
     "no such member": Text("名册中没有该单位。", "The unit is not on the register."),
     "changed since the list was made": Text(
         "名单导出后，该单位的登记事项已有变更。请重新下载名册。",

@@ -11,6 +11,7 @@ from services.membership.domain.change_list import (
     VERSION_MARK,
     ListedChange,
     ListedUnit,
+    behind,
     changes_of,
     overruled,
     unchangeable,
@@ -56,7 +57,8 @@ async def change_listed(
     texts: dict[str, dict[str, str]] = {}
     for unit in units:
         member = known.get(unit.unit)
-        report, what = _change(unit, member, extras[member.id] if member else {}, at)
+        noted = extras[member.id] if member else {}
+        report, what = _change(unit, member, noted, at, with_extras=job.with_extras)
         reports.append(report)
         if register is not None and member is not None and report.changes and not report.problems:
             rows = [r for r in member.particulars if r.entered_version == at.register_version]
@@ -74,7 +76,12 @@ async def change_listed(
 
 
 def _change(
-    unit: ListedUnit, member: Member | None, extras: Mapping[str, Extra], at: Moment
+    unit: ListedUnit,
+    member: Member | None,
+    extras: Mapping[str, Extra],
+    at: Moment,
+    *,
+    with_extras: bool,
 ) -> tuple[RowReport, list[RecordChange]]:
     """Change ``member`` as the row says. Returns the result of the row, and what the unit is told."""
     problems = [str(problem) for problem in unit.problems]
@@ -83,7 +90,8 @@ def _change(
     problems += map(str, unchangeable(unit, member))
     before = row_of(at.today, member.particulars).particulars
     found: list[ListedChange] = changes_of(before, unit.values, extras)
-    if kept := [str(problem) for problem in overruled(unit, extras)]:
+    newer = behind(unit, before, member.particulars) if with_extras else ()
+    if kept := [str(problem) for problem in (*overruled(unit, extras), *newer)]:
         return RowReport(unit.line, problems + kept, member.id, changes=tuple(found)), []
     if found and not problems:
         try:

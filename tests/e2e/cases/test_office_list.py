@@ -114,6 +114,8 @@ async def test_a_workbook_with_18_columns_and_with_gaps_comes_out_with_every_cel
         cells = {name: back[HEADINGS.get(name, name)] or "" for name in row}
         assert cells == {name: str(cell or "") for name, cell in row.items()}
         assert back["加入日期"] == "2019-05-06"
+    own = ["序号", "职务", "手机", "传真", "邮编", "网址", "会费（元）", "缴费日期"]
+    assert [name for name in out[rows[0]["单位名称"]] if name in own] == own
     assert (await member_of(suite, rows[0]))["sectors"] == ["product_maker"]
     for address in ("/zh/sheets/members.xlsx", "/en/sheets/members.csv", "/files/members.csv"):
         again = await imported(suite, await registrar.file(address), has_changes="true")
@@ -178,6 +180,28 @@ async def test_an_older_list_deletes_nothing_and_does_not_overrule_the_unit(suit
     await imported(suite, workbook([back | {"联系人": "钱进", "备注": None}]), has_changes="true")
     extras = (await member_of(suite, row))["extras"]
     assert (extras["contact_person"], extras["remark"]) == ("钱进", None)
+
+
+async def test_an_older_list_does_not_replace_the_number_that_the_unit_entered(
+    suite: Suite,
+) -> None:
+    row, path = await a_member(suite)
+    await imported(suite, workbook([row | {"联系电话": "010-61111111"}]), has_changes="true")
+    unit = Reader.of_unit(suite, path.rpartition("/")[2])
+    await change(unit, path, f"PATCH {path[1:]}", contact_phone="010-69999999")
+    report = await imported(suite, workbook([row]), "refused", has_changes="true")
+    said = await registrar_of(suite).text(report)
+    assert all(text in said for text in ("the list may be older", "010-69999999", row["联系电话"]))
+
+
+async def test_a_unit_empties_its_contact_person_on_the_page(suite: Suite) -> None:
+    row, path = await a_member(suite)
+    unit = Reader.of_unit(suite, path.rpartition("/")[2])
+    form = (await unit.html(f"{path}?do=change")).partition('name="contact_person"')[2]
+    assert row["联系人"] in form.partition("</p>")[0]
+    await change(unit, path, f"PATCH {path[1:]}", contact_person="")
+    extras = (await member_of(suite, row))["extras"]
+    assert (extras["contact_person"], extras["postal_address"]) == (None, row["地址"])
 
 
 async def test_a_unit_without_an_address_gets_letters_until_it_enters_one(suite: Suite) -> None:
