@@ -1,6 +1,6 @@
 """Reply slips on the pages: the answers in a form, their sums, and the workbook."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from http import HTTPStatus
 from typing import Any
 
@@ -71,9 +71,34 @@ def reply_fields(reply: Json | None) -> dict[str, Any]:
 
 
 def sums_of(notice: Json) -> Iterator[tuple[str, str]]:
+    """The sums by question, and apart for each chosen option of a leading choice: who does not come may leave names."""
+    questions, choice = notice["questions"], _leading_choice(notice)
+    replies = [one["reply"] for one in notice["items"] if one["reply"]]
+    rows = [row for reply in replies for row in _rows_of(reply, choice)]
+    if not (choice and rows):
+        yield from _sums(questions, rows)
+        return
+    yield from _sums(questions[:1], [reply["answers"][0] for reply in replies])
+    for option in questions[0]["options"]:
+        if chosen := [row for row in rows if row[choice] == option]:
+            yield from ((f"{text} ({option})", n) for text, n in _sums(questions[1:], chosen))
+
+
+def _leading_choice(notice: Json) -> str | None:
+    """The first question, if it is a choice that a unit makes once."""
+    first = next(iter(notice["questions"]), None)
+    return first["text"] if first and first["options"] and not first["repeated"] else None
+
+
+def _rows_of(reply: Json, choice: str | None) -> list[Json]:
+    """The rows of a reply, each with the unit's answer to ``choice``."""
+    rows = reply["answers"]
+    return [{choice: rows[0].get(choice), **row} if choice else row for row in rows]
+
+
+def _sums(questions: Sequence[Json], rows: Sequence[Json]) -> Iterator[tuple[str, str]]:
     """By question: the sum of the numbers, how often each option was chosen, or how many persons or files there are."""
-    rows = [row for one in notice["items"] if one["reply"] for row in one["reply"]["answers"]]
-    for question in notice["questions"]:
+    for question in questions:
         text = question["text"]
         given = [row[text] for row in rows if text in row]
         if question["kind"] == "number":
@@ -103,7 +128,7 @@ def workbook_of(notice: Json, words: Words) -> bytes:
         reply = unit["reply"] or {"answers": [{}], "files": ()}
         files = {file["id"]: file["title"] for file in reply["files"]}
         at = f"{words.local(reply['answered_at']):%Y-%m-%d %H:%M}" if unit["reply"] else None
-        for row in reply["answers"]:
+        for row in _rows_of(reply, _leading_choice(notice)):
             cells = (files.get(row.get(text), row.get(text)) for text in asked)
             rows.append([unit["legal_name_zh"], *cells, at, state_of(unit, words)])
     head = [words.plain("member_id"), *asked, words.plain("answered_at"), words.plain("status")]

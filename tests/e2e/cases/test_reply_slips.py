@@ -133,11 +133,21 @@ async def test_the_office_gets_sums_and_a_workbook_with_those_who_left(suite: Su
         assert {(*row[1:6], row[7] or None) for row in sheet.values} == {
             ("是否参加", "大人/小孩", "盖章件", "姓名", "手机", "状态"),
             ("参加", 2, None, "=甲", "0138", None),
-            (None, None, None, "乙", None, None),
+            ("参加", None, None, "乙", None, None),
             ("参加", None, "a.pdf", None, None, "已不是成员"),
             (None, None, None, None, None, "未填写"),
         }
         assert "f" not in {cell.data_type for row in sheet.rows for cell in row}
+
+
+async def test_who_does_not_come_and_leaves_names_is_summed_apart(suite: Suite) -> None:
+    async with association(suite, 2) as story:
+        slip = await Slip.issued(story)
+        await slip.reply(0, COMES)
+        await slip.reply(1, [{**STAYS[0], "大人/小孩": 5, "姓名": "丙"}])
+        text = await Reader(suite, "li", Role.SECRETARY).text(f"/notices/{slip.id}/replies", "zh")
+        for said in ("参加 1 · 不参加 1", "小孩 (参加)2", "姓名 (参加)2", "小孩 (不参加)5"):
+            assert said in text
 
 
 async def test_a_refused_form_keeps_what_was_typed_and_uploaded(suite: Suite) -> None:
