@@ -6,6 +6,7 @@ import io
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from decimal import Decimal
 from typing import Any
 
 from deploy.portal.api import Api, Refused
@@ -121,6 +122,12 @@ def _own(unit: Json) -> dict[str, str]:
     return {OWN + one["column"]: one["text"] for one in (unit["extras"] or {}).get("others", ())}
 
 
+def _number_or_text(text: str) -> Decimal | str | None:
+    """A number, which a spreadsheet can sum, if it shows the same text and is no mobile telephone's."""
+    is_number = re.fullmatch(r"(?!1[0-9]{10}$)(0|-?[1-9][0-9]*)(\.[0-9]?[1-9])?", text)
+    return Decimal(text) if is_number and sum(map(str.isdigit, text)) <= 11 else text or None
+
+
 @dataclass(frozen=True, slots=True)
 class _Cells:
     """Writes values in the language of ``words``. ``units``: the members that they name, by id."""
@@ -145,7 +152,7 @@ class _Cells:
 
     def _at(self, item: Json, column: str) -> object:
         if column.startswith(OWN):
-            return _own(item).get(column)
+            return _number_or_text(_own(item).get(column, ""))
         above, _, name = column.rpartition(".")
         inner = (item.get(above) or {}) if above else item
         return self._cell(inner[name], name) if name in inner else self._pick(inner, f"{name}_")

@@ -3,6 +3,7 @@
 import csv
 import io
 from collections.abc import Iterable, Mapping, Sequence
+from decimal import Decimal
 from typing import Any
 
 from shared.kernel.names import FORMULA_STARTS
@@ -44,7 +45,7 @@ def as_xlsx(columns: Sequence[str], rows: Iterable[Iterable[object]], wide: int 
 
 
 def as_workbook(sheets: Mapping[str, Table], wide: int = 0, width: int = WIDTH) -> bytes:
-    """``sheets``: by name. All cells but whole numbers are text, also identifiers of digits and what begins like a formula.
+    """``sheets``: by name. All cells but ``int`` and ``Decimal`` are text, also identifiers of digits and what begins like a formula.
 
     ``wide``: the number of columns for people: wide enough to be read, and text for what they type, too.
     """
@@ -56,7 +57,7 @@ def as_workbook(sheets: Mapping[str, Table], wide: int = 0, width: int = WIDTH) 
     book = Workbook(write_only=True)
 
     def cell(sheet: Any, value: object) -> object:
-        if value is None or value == "" or (type(value) is int):
+        if value is None or value == "" or type(value) in (int, Decimal):
             return value
         text = ILLEGAL_CHARACTERS_RE.sub("", str(value))
         if len(text) > MOST_CHARACTERS:

@@ -108,11 +108,14 @@ async def test_a_workbook_with_18_columns_and_with_gaps_comes_out_with_every_cel
     assert "gsxt.gov.cn" in page
     report = await imported(suite, workbook(rows), sector="product_maker", acceded_on="2019-05-06")
     assert "Left out" not in await registrar.text(report)
+    assert "openxmlformats" not in await registrar.text(report)
     out = {r["中文名称"]: r for r in await downloaded(registrar, "/zh/sheets/members.xlsx")}
     for row in rows:
         back = out[row["单位名称"]]
-        cells = {name: back[HEADINGS.get(name, name)] or "" for name in row}
+        cells = {name: str(back[HEADINGS.get(name, name)] or "") for name in row}
         assert cells == {name: str(cell or "") for name, cell in row.items()}
+        typed = [back[name] for name in ("序号", "会费（元）", "手机", "邮编")]
+        assert typed == [row["序号"], 500.5, str(row["手机"]), "010020"]
         assert back["加入日期"] == "2019-05-06"
     own = ["序号", "职务", "手机", "传真", "邮编", "网址", "会费（元）", "缴费日期"]
     assert [name for name in out[rows[0]["单位名称"]] if name in own] == own
