@@ -67,3 +67,13 @@ def text_of_change(form: Mapping[str, Any]) -> dict[str, str]:
         "text.zh": f"内部规则“{name.zh}”改为：{value.zh}。",
         "text.en": f"The house rule “{name.en}” becomes: {value.en}.",
     }
+
+
+def is_short_form(entered: Mapping[str, Any]) -> bool:
+    """True if the text of an interpretation is in both languages what the short form writes for its rule."""
+    rule = next(iter(entered.get("rule_changes") or ()), None)
+    if rule is None:
+        return False
+    numbers = {f"{VALUE}{name}": one for name, one in (rule.get("value") or {}).items()}
+    written = {f"text.{language}": one for language, one in entered["text"].items()}
+    return written == text_of_change({KEY: rule.get("key"), **numbers})

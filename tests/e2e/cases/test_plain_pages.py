@@ -68,6 +68,7 @@ async def test_the_short_form_ends_on_an_act_that_waits_for_another_officer(
     page = await second.html(act)
     assert said in Markup(page).striptags()
     assert "工作需要。" in page.partition("<details")[0]
+    assert "becomes" not in await second.text(act, "zh")
 
     async def is_told() -> bool:
         return "两人决定的事项 ·" in await second.text("/inbox", "zh")
