@@ -25,7 +25,7 @@ class Published:
         self.folder = folder
         folder.mkdir()
         added = self._git("-C", ROOT, "log", "--diff-filter=A", "--format=%H", "--", BUILD).split()
-        if not added:
+        if self._git("-C", ROOT, "rev-parse", "--is-shallow-repository").strip() == "true":
             pytest.skip("this clone has no released commit")
         self._git("init", "--initial-branch=work")
         source = ("--upload-pack=git -c uploadpack.allowAnySHA1InWant=true upload-pack", ROOT)
