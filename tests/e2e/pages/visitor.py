@@ -26,6 +26,7 @@ class Visitor:
 
     page: Page
     members_width, officers_width = PHONE, DESK
+    locale = "en"
 
     def __init__(self, browser: Browser, suite: Suite) -> None:
         self.suite = suite
@@ -41,7 +42,9 @@ class Visitor:
             is_officer = hint.startswith(tuple(TOKEN_ROLES))
             width = self.officers_width if is_officer else self.members_width
             context = await self._browser.new_context(
-                java_script_enabled=False, locale="en", viewport={"width": width, "height": 844}
+                java_script_enabled=False,
+                locale=self.locale,
+                viewport={"width": width, "height": 844},
             )
             self.page = await context.new_page()
             self.page.set_default_timeout(TIMEOUT_MS)

@@ -1,0 +1,23 @@
+"""The State Council's notice of the holidays of a year."""
+
+from datetime import date, timedelta
+
+from tests.e2e.year.people import People, written
+
+HOLIDAYS = (("元旦", 1, 1, 1), ("清明节", 4, 4, 6), ("劳动节", 5, 1, 5), ("国庆节", 10, 1, 7))
+
+
+async def paste_the_notice(they: People, year: int) -> date:
+    """Enter an invented notice on the page of the days off. Returns its working Saturday."""
+    lines = []
+    for name, month, first, last in HOLIDAYS:
+        until = f"至{last}日" if last > first else ""
+        lines.append(f"{name}：{month}月{first}日{until}放假。")
+        they.days_off |= {date(year, month, day) for day in range(first, last + 1)}
+    after = date(year, 10, 8)
+    saturday = after + timedelta(days=(5 - after.weekday()) % 7)
+    await they.reads(f"还不知道{year}年的放假调休安排")
+    notice = "\n".join(lines) + f"10月{saturday.day}日（周六）上班。"
+    await they.do("保存日期", {"days_off": notice})
+    await they.reads(written(saturday))
+    return saturday

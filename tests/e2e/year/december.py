@@ -1,0 +1,54 @@
+"""December: next year's days off, the report to the authority, and the list as the year has left it."""
+
+from playwright.async_api import expect
+
+from tests.e2e.year.days_off import paste_the_notice
+from tests.e2e.year.member_list import ROWS, UNITS
+from tests.e2e.year.people import LIN, WANG, People, written
+from tests.e2e.year.spring import NEW_NAME, NEWCOMER
+
+
+async def december_the_secretary_is_reminded_of_next_year(they: People) -> None:
+    await they.wait_until(12, 6)
+    year = they.year + 1
+    await they.go(LIN, "收件箱")
+    await they.reads(f"请登记{year}年的休息日")
+    await they.go(LIN, "首页", f"登记休息日：{year}年")
+    saturday = await paste_the_notice(they, year)
+    await they.agrees(WANG, "休息日")
+    await they.go("chen", "休息日")
+    await they.reads(f"{year}年10月7日", written(saturday), never="还不知道")
+    await they.go(LIN, "首页")
+    await they.reads("目前没有需要您处理的事项")
+
+
+async def december_the_year_comes_out_whole(they: People) -> None:
+    await they.wait_until(12, 31)
+    await they.go(LIN, "工作数据")
+    report = await they.opens_workbook(f"下载{they.year}年至今的报告")
+    assert [row["中文名称"] for row in report["加入的单位"]] == [NEWCOMER]
+    assert [row["中文名称"] for row in report["退出的单位"]] == [UNITS["yang"]]
+    (renamed,) = report["更名的单位"]
+    assert (renamed["原中文名称"], renamed["中文名称"]) == (UNITS["liu"], NEW_NAME)
+
+    await they.go(WANG, "成员")
+    (rows,) = (await they.opens_workbook("工作簿")).values()
+    register = {row["中文名称"]: {**row, "单位名称": row["中文名称"]} for row in rows}
+    kept = {row["单位名称"]: row for row in ROWS}
+    kept[NEW_NAME] = {
+        **kept.pop(UNITS["liu"]),
+        "单位名称": NEW_NAME,
+        "通讯地址": "云川市滨江大道8号",
+    }
+    del kept[UNITS["yang"]]
+    assert register.keys() == {*kept, NEWCOMER}
+    assert [name for name, row in kept.items() if not row.items() <= register[name].items()] == []
+
+
+async def december_help_tells_a_successor_what_to_do(they: People) -> None:
+    await they.go(LIN, "休息日")
+    async with they.page.context.expect_page() as window:
+        await they.in_header("帮助").click()
+    they.page = await window.value
+    await expect(they.page.get_by_role("heading", level=1)).to_contain_text("年底的工作")
+    await they.reads("保存日期", "年度报告")

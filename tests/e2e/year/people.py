@@ -1,0 +1,166 @@
+"""The people of the year. They read Chinese, sign in by e-mail, and type no address but that of the home page."""
+
+import asyncio
+import io
+import re
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from datetime import date, datetime, timedelta
+from pathlib import Path
+
+import pytest
+from holidays import country_holidays
+from openpyxl import load_workbook
+from playwright.async_api import Browser, Locator, expect
+
+from deploy.embedded.caller import Caller
+from shared.kernel.actor import Role
+from tests.e2e.pages.visitor import Visitor, visiting
+from tests.support.browser import chromium
+from tests.support.eventually import eventually
+from tests.support.mailbox import Mailbox, mailbox
+from tests.support.phone import Phone
+from tests.support.postgres import ZONE, TestPostgres
+from tests.support.topologies import Suite, embedded
+
+LIN, WANG, ZHAO = "secretary-lin", "registrar-wang", "registrar-zhao"
+"""The officers. ``Visitor`` gives a desk to whose name begins with a role, and a phone to everybody else."""
+
+SENDER = "office@association.example"
+Sheets = dict[str, list[dict[str, str]]]
+
+
+def address_of(who: str) -> str:
+    return f"{who}@unit.example"
+
+
+def written(day: date) -> str:
+    """A day as the pages write it."""
+    return f"{day.year}年{day.month}月{day.day}日"
+
+
+class People(Visitor):
+    """``year``: that of the story. ``phones``, ``printed``: what officers sign in with. ``days_off``: those that they entered."""
+
+    locale = "zh-CN"
+    mails: Mailbox
+    year: int
+
+    def __init__(self, browser: Browser, suite: Suite) -> None:
+        super().__init__(browser, suite)
+        self.phones: dict[str, Phone] = {}
+        self.printed: list[str] = []
+        self.days_off: set[date] = set()
+
+    async def wait_until(self, month: int, day: int) -> None:
+        """Let the time pass until ten in the morning. It is the only thing that is no click."""
+        token = self.suite.issuer.token(sub="dev:clock", roles=[Role.OPERATOR])
+        clock = Caller(self.suite.http, token)
+        now = datetime.fromisoformat((await clock.get("/v1/test-clock"))["now"])
+        step = datetime(self.year, month, day, 10, tzinfo=ZONE) - now
+        await clock.post("/v1/test-clock", {"days": step.days, "seconds": step.seconds})
+
+    def working_day(self, month: int, day: int, *, plus: int = 0) -> date:
+        """The first working day from this one on, as the calendar on the wall has it."""
+        found = date(self.year, month, day) + timedelta(days=plus)
+        while found in self.days_off or not country_holidays("CN").is_working_day(found):
+            found += timedelta(days=1)
+        return found
+
+    async def sign_in(self, hint: str) -> None:
+        await self.page.goto(self.url)
+        await self.ask_for_code(hint)
+        await expect(self.page.get_by_label("验证码")).to_be_visible()
+        titles = [str(one["Subject"]) for one in self.mails.to(address_of(hint))]
+        await self.enter("验证码", next(one[:9] for one in reversed(titles) if "验证码" in one))
+        if hint in (LIN, WANG, ZHAO):
+            if hint not in self.phones:
+                self.phones[hint] = Phone(await self.page.locator("code").inner_text())
+            await self.enter("六位数字", await self.phones[hint].number())
+        await expect(self.in_header("退出")).to_be_visible()
+
+    async def ask_for_code(self, who: str) -> None:
+        await self.click(self.in_header("登录"))
+        await self.enter("电子邮箱", address_of(who))
+
+    async def enter(self, label: str, text: str) -> None:
+        """Type into the field with this label, and press the key Enter."""
+        field = self.page.get_by_label(label).first
+        await field.fill(text)
+        async with self.page.expect_navigation():
+            await field.press("Enter")
+
+    def in_header(self, name: str) -> Locator:
+        return self.page.locator("header").get_by_role("link", name=name, exact=True)
+
+    async def click(self, target: Locator) -> None:
+        async with self.page.expect_navigation():
+            await target.click()
+
+    async def go(self, who: str, entry: str, *links: str) -> None:
+        """Continue as ``who`` with an ``entry`` of the menu, and follow ``links`` as soon as each is there."""
+        await self.become(who)
+        if not self.page.url.startswith(self.url):
+            await self.page.goto(self.url)
+        item = self.page.get_by_role("navigation").get_by_role("link", name=entry, exact=True)
+        # Who is no member yet has only the association's name to click on.
+        await self.click(self.page.locator("header .home") if entry == "首页" else item.first)
+        for link in links:
+            await self.sees(link)
+            await self.follow(link)
+
+    async def look_up(self, who: str, unit: str) -> None:
+        """Continue as ``who`` on the page of a unit."""
+        await self.go(who, "成员")
+        await self.enter("名称", unit)
+        await self.follow(unit)
+
+    async def agrees(self, who: str, title: str) -> None:
+        """The second officer finds on the home page what waits."""
+        await self.go(who, "首页", title)
+        await self.do("同意")
+
+    async def reads(self, *texts: str, never: str = "") -> None:
+        """The page has all ``texts``, no key that only programs understand, and not ``never``."""
+        for text in texts:
+            await self.sees(text)
+        page = await self._text()
+        assert not re.search(r"\b[a-z]{3}_[0-9a-f]{32}\b", page), page
+        assert not never or never not in page, page
+
+    async def gets_mail(self, who: str, text: str) -> None:
+        async def has_arrived() -> bool:
+            bodies = (one.get_body(("plain",)) for one in self.mails.to(address_of(who)))
+            return any(body and text in body.get_content() for body in bodies)
+
+        await eventually(has_arrived, within=30)
+
+    async def saves(self, target: Locator) -> bytes:
+        """The file that the browser saves after a click."""
+        async with self.page.expect_download() as download:
+            await target.click()
+        file = Path(await (await download.value).path())
+        return await asyncio.to_thread(file.read_bytes)
+
+    async def opens_workbook(self, link: str) -> Sheets:
+        """The rows of each sheet of the workbook behind a link, as texts by heading."""
+        content = await self.saves(self.page.get_by_role("link", name=link).first)
+        sheets: Sheets = {}
+        for sheet in load_workbook(io.BytesIO(content)):
+            head, *rows = (["" if c is None else str(c) for c in row] for row in sheet.values)
+            sheets[sheet.title] = [dict(zip(head, row, strict=True)) for row in rows]
+        return sheets
+
+
+@asynccontextmanager
+async def installed(postgres: TestPostgres, patch: pytest.MonkeyPatch) -> AsyncIterator[People]:
+    """An empty installation with two officers. The clock cannot go back, so the story takes the year after this one."""
+    async with mailbox() as mails, chromium() as browser:
+        officers = f"{address_of(LIN)} secretary, {address_of(WANG)} registrar mediator"
+        patch.setenv("GONGYUE_OFFICERS", officers)
+        patch.setenv("GONGYUE_SECOND_FACTOR", "true")
+        patch.setenv("NOTIFICATIONS_SMTP_URL", mails.url)
+        patch.setenv("NOTIFICATIONS_MAIL_FROM", SENDER)
+        async with embedded(postgres) as suite, visiting(browser, suite, People) as they:
+            they.mails, they.year = mails, (await they.today()).year + 1
+            yield they
