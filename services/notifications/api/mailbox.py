@@ -11,7 +11,7 @@ from services.notifications.store.mailbox import count_waiting, find_fault, note
 from shared.http.access import PUBLIC_ACCESS, role
 from shared.http.route import WorkRoute
 from shared.http.strict import Body, Choice
-from shared.http.views import View, sent
+from shared.http.views import View, sent, shown
 from shared.kernel.actor import Role
 from shared.kernel.mailbox import MailboxFault
 
@@ -20,6 +20,15 @@ router = APIRouter(prefix="/v1/mailbox", tags=["Watch the mailbox"], route_class
 
 class MailboxOut(View):
     """Only officers get more than `is_refusing`, and only while it is true."""
+
+    model_config = shown(
+        {
+            "is_refusing": True,
+            "fault": "limit",
+            "since": "2026-10-08T02:15:00Z",
+            "emails_waiting": 12,
+        }
+    )
 
     is_refusing: bool
     fault: MailboxFault | None = None

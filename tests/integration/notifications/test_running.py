@@ -143,6 +143,7 @@ async def test_the_service_handles_exactly_these_events(service: Service) -> Non
         "membership.bulletin.published.v1",
         "membership.contacts.announced.v1",
         "membership.officer.changed.v1",
+        "amendments.rulebook.days_entered.v1",
         "amendments.rulebook.in_force.v1",
         "cases.matter.explained.v1",
         *FOR_THE_LOG,

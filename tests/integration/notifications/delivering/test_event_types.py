@@ -6,6 +6,7 @@ from typing import Any
 from jsonschema import Draft202012Validator  # type: ignore[import-untyped]
 
 from services.notifications.wording.templates import SUBSCRIBABLE
+from shared.contracts.amendments_days import DaysAnnounced
 from shared.contracts.membership import (
     BulletinPublished,
     MemberEndingAnnounced,
@@ -54,6 +55,7 @@ async def test_webhooks_match_the_published_schema_of_their_type(office: Office)
             MemberEndingRetracted.model_validate(ending),
             *(announced(type_, unit) for type_ in ANNOUNCED),
             *(announced(t, role=None) for t in ANNOUNCED if issubclass(t, PendingActAdvanced)),
+            announced(DaysAnnounced, role=None),
         )
         register.end(unit)
         await owners.register_says()
