@@ -172,10 +172,10 @@ async def test_a_first_dispute_has_three_questions_that_lead_to_each_other(
     assert re.findall(r'href="#(question-\d)"', form) == re.findall(r'id="(question-[23])"', form)
     assert 'name="follows"' not in form
     she = Reader.of_unit(suite, story.units[1])
-    asked = main_of(
-        await she.send("/disputes?do=new", "POST disputes", parties="公司", text="欠款")
-    )
-    assert [f'name="unit:公司" value="{unit}"' in asked for unit in story.units] == [
+    own = await story.public().get(f"/v1/members/{story.units[1]}")
+    (mark,) = re.findall(r"S\d+", own["legal_name_zh"])  # the only part that all three names have
+    asked = main_of(await she.send("/disputes?do=new", "POST disputes", parties=mark, text="欠款"))
+    assert [f'name="unit:{mark}" value="{unit}"' in asked for unit in story.units] == [
         True,
         False,
         True,
