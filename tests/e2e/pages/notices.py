@@ -188,7 +188,10 @@ async def read_the_figures(they: Visitor) -> None:
     rows = dict(csv.reader(io.StringIO(file)))
     assert int(rows["Circulars issued"]) > 0
     assert int(rows["Members"]) > 0
-    async with they.page.expect_download() as saved:
-        await they.page.get_by_role("link", name="so far").click()
-    book = load_workbook(io.BytesIO((await (await saved.value).path()).read_bytes()))
-    assert "北京新成员有限公司" in [row[1] for row in book["Joined"].values]
+    joined = []  # the story can have passed New Year since the unit joined
+    for report in await they.page.get_by_role("link", name="Download the report for").all():
+        async with they.page.expect_download() as saved:
+            await report.click()
+        book = load_workbook(io.BytesIO((await (await saved.value).path()).read_bytes()))
+        joined += [row[1] for row in book["Joined"].values]
+    assert joined.count("北京新成员有限公司") == 1
