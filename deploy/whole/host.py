@@ -13,6 +13,7 @@ from starlette.types import ASGIApp, Lifespan, Receive, Scope, Send
 from shared.http import problems
 from shared.http.docs import docs_routes
 from shared.http.health import health_routes
+from shared.kernel.errors import errors_in
 
 
 class Host:
@@ -35,7 +36,7 @@ class Host:
                 *own_routes,
                 Route("/", _to_docs),
                 *health_routes(apps),
-                *docs_routes(apps),
+                *docs_routes(apps, own_errors=errors_in("deploy")),
             ],
             lifespan=_lifespan_of(apps),
         )

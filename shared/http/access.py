@@ -68,9 +68,6 @@ class MemberNotNamed(InvalidRequest):
     title = Text("请指明所代表的成员单位", "Say for which member you act")
 
 
-ACCESS_REFUSALS = (NoMandate, RoleMissing, MemberNotNamed)
-
-
 @dataclass(frozen=True, slots=True)
 class Access:
     """Who may call a route: ``dependencies=[Depends(rule)]``. A caller needs to meet only one of the conditions.

@@ -76,13 +76,15 @@ class EventPage:
     example: str
 
 
-def docs_routes(apps: Sequence[FastAPI], *, hub_title: str = "Gongyue") -> list[BaseRoute]:
+def docs_routes(
+    apps: Sequence[FastAPI], *, hub_title: str = "Gongyue", own_errors: Sequence[type[Refusal]] = ()
+) -> list[BaseRoute]:
     """The routes of the documentation pages, the OpenAPI documents and the AsyncAPI document for ``apps``.
 
     Each app needs ``state.service`` with ``name``, ``title``, ``summary`` and ``all_refusals()``. The documents are generated
-    at the first request.
+    at the first request. ``own_errors`` are the errors of routes that belong to none of the apps.
     """
-    pages = _Pages(apps, hub_title)
+    pages = _Pages(apps, hub_title, own_errors)
     return [
         Route("/docs", pages.hub, name="docs"),
         Route("/docs/events", pages.events, name="docs_events"),
@@ -102,7 +104,10 @@ def docs_routes(apps: Sequence[FastAPI], *, hub_title: str = "Gongyue") -> list[
 class _Pages:
     """The handlers of the pages. The 404 response does not repeat the path."""
 
-    def __init__(self, apps: Sequence[FastAPI], hub_title: str) -> None:
+    def __init__(
+        self, apps: Sequence[FastAPI], hub_title: str, own_errors: Sequence[type[Refusal]]
+    ) -> None:
+        self._own_errors = own_errors
         self._apps = {app.state.service.name: app for app in apps}
         self._version = apps[0].version
         self._url = apps[0].state.public_url
@@ -213,7 +218,9 @@ class _Pages:
 
     def _problems(self) -> list[ProblemPage]:
         """All refusals by status and code. Two services can use the same code for different refusals; both are listed."""
-        titles: dict[type[Refusal], list[str]] = {}
+        titles: dict[type[Refusal], list[str]] = {
+            kind: [self._hub_title] for kind in self._own_errors
+        }
         for app in self._apps.values():
             for kind in app.state.service.all_refusals():
                 titles.setdefault(kind, []).append(app.state.service.title)

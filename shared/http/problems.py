@@ -22,9 +22,6 @@ from shared.http.head import HeadMiddleware
 from shared.http.messages import message_of
 from shared.http.strict import UnreadableBody
 from shared.kernel.errors import Conflict, Forbidden, Invalid, NotFound, Refusal, TooOften
-from shared.kernel.lifecycle import NotAllowedNow
-from shared.kernel.pending import DECIDING_REFUSALS, AwaitsSecondOfficer, NotYourAct
-from shared.kernel.rulebook import SectorUnknown
 from shared.kernel.text import Language, Text
 from shared.kernel.versions import Outdated
 from shared.logs import get_logger, request_id
@@ -197,14 +194,6 @@ STATUS: Mapping[type[Refusal], int] = {
     InternalFault: 500,
 }
 
-SHARED_REFUSALS: Sequence[type[Refusal]] = (
-    *STATUS,
-    NotAllowedNow,
-    SectorUnknown,
-    AwaitsSecondOfficer,
-    *DECIDING_REFUSALS,
-    NotYourAct,
-)
 
 _HEADERS: Mapping[type[Refusal], Mapping[str, str]] = {
     SignInRequired: {"WWW-Authenticate": 'Bearer realm="gongyue"'},

@@ -10,8 +10,7 @@ from fastapi import FastAPI
 from starlette.applications import Starlette
 
 from shared.http.docs import docs_routes
-from shared.http.problems import SHARED_REFUSALS
-from shared.kernel.errors import Conflict, Refusal
+from shared.kernel.errors import Conflict, Refusal, errors_in
 from shared.kernel.text import Text
 
 WEBHOOKS = {
@@ -46,7 +45,7 @@ def service_app(name: str, *refusals: type[Refusal], summary: str = "Keeps one t
         title=name.title(),
         summary=summary,
         webhooks=WEBHOOKS if name == "membership" else {},
-        all_refusals=lambda: [*SHARED_REFUSALS, *refusals],
+        all_refusals=lambda: [*errors_in("shared"), *refusals],
     )
 
     @app.get(f"/v1/{name}-things")
@@ -62,7 +61,7 @@ def service_app(name: str, *refusals: type[Refusal], summary: str = "Keeps one t
 
 MEMBERSHIP = service_app("membership", PeriodTooShort)
 CASES = service_app("cases", summary=HOSTILE)
-REFUSALS: list[type[Refusal]] = [*SHARED_REFUSALS, PeriodTooShort]
+REFUSALS: list[type[Refusal]] = [*errors_in("shared"), PeriodTooShort]
 PAGES = [
     "/docs",
     "/docs/membership",

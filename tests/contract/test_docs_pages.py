@@ -1,34 +1,18 @@
 """The content of the documentation pages."""
 
-import pkgutil
 import re
-from collections.abc import Iterator
-from importlib import import_module
-from types import SimpleNamespace
-from typing import Any, cast
+from typing import Any
 
 import httpx
 import pytest
 
-import shared.http
-import shared.kernel
 from shared.contracts.catalog import CATALOG, published_examples
 from shared.http.docs import NO_SUCH_PAGE, describe_type
 from shared.http.problems import status_of
-from shared.kernel import errors
 from shared.kernel.errors import Conflict, Refusal
-from shared.service import Service
 from tests.contract.site import HOSTILE, MEMBERSHIP, REFUSALS, Page, host_of, page_at, service_app
 
 HEALTH = {"/livez", "/readyz", "/metrics"}
-
-
-def refusals_of(package: Any) -> Iterator[type[Refusal]]:
-    """All refusals in the modules of ``package``."""
-    for module in pkgutil.iter_modules(package.__path__, f"{package.__name__}."):
-        for value in vars(import_module(module.name)).values():
-            if isinstance(value, type) and issubclass(value, Refusal) and value is not Refusal:
-                yield value
 
 
 async def test_the_overview_links_to_the_pages_of_each_service(host: httpx.AsyncClient) -> None:
@@ -58,13 +42,6 @@ async def test_every_refusal_has_a_page(host: httpx.AsyncClient, refusal: type[R
     assert refusal.code in words
     assert f" {status_of(refusal)} " in words
     assert f"/docs/problems/{refusal.code}" in (await host.get("/docs/problems")).text
-
-
-def test_all_refusals_in_shared_code_are_documented() -> None:
-    service = cast("Service", SimpleNamespace(refusals=[errors]))
-    documented = {refusal.code for refusal in Service.all_refusals(service)}
-    defined = {r.code for package in (shared.kernel, shared.http) for r in refusals_of(package)}
-    assert defined - documented == set()
 
 
 async def test_a_problem_page_formats_the_docstring(

@@ -1,0 +1,52 @@
+"""The ``type`` URL of every error leads to its documentation page."""
+
+import ast
+import json
+from collections.abc import Iterator
+from importlib import import_module
+
+import httpx
+from starlette.requests import Request
+
+from deploy.declared import services
+from deploy.whole.host import Host
+from shared.http.problems import problem
+from shared.kernel.errors import Refusal
+from shared.messaging.memory import MemoryBus
+from shared.service import create_app
+from tests.architecture.source_code import FLOORS, module_name, sources, tree_of
+
+
+def errors_in_source() -> Iterator[type[Refusal]]:
+    """Reads the source files, so that the test does not depend on how a service finds its errors."""
+    for file in sources(*FLOORS):
+        for node in tree_of(file).body:
+            if isinstance(node, ast.ClassDef) and node.bases:
+                defined = getattr(import_module(module_name(file)), node.name)
+                if isinstance(defined, type) and Refusal in defined.__mro__[1:]:
+                    yield defined
+
+
+def instance_of(error: type[Refusal]) -> Refusal:
+    """Bypasses the constructor, whose arguments differ from class to class."""
+    instance = error.__new__(error)
+    Refusal.__init__(instance)
+    instance.retry_after = 1
+    return instance
+
+
+ERRORS = list(errors_in_source())
+
+
+async def test_the_type_url_of_every_error_shows_that_error() -> None:
+    apps = [create_app(service, MemoryBus()) for service in services()]
+    request = Request({"type": "http", "app": apps[0], "headers": [], "path": "/"})
+    missing = []
+    async with httpx.AsyncClient(transport=httpx.ASGITransport(Host(apps))) as client:
+        for error in ERRORS:
+            url = json.loads(problem(request, instance_of(error)).body)["type"]
+            page = await client.get(url)
+            if page.status_code != 200 or error.title.zh not in page.text:
+                missing.append(url)
+    assert {"not_found", "day_unknown", "clock_not_advanced"} <= {error.code for error in ERRORS}
+    assert missing == []
