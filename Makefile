@@ -55,7 +55,7 @@ lint: $(INSTALLED) ## ruff: rules and format
 .PHONY: rules
 rules: $(INSTALLED) ## the tests of the domain, which need no server
 	$(call step,rules)
-	@report=$$($(PYTHON) -m pytest --quiet tests/unit/*/domain tests/unit/*/optional 2>&1) || { printf '%s\n' "$$report"; exit 1; }
+	@report=$$($(PYTHON) -m pytest --quiet tests/unit/membership tests/unit/cases tests/unit/amendments tests/unit/notifications 2>&1) || { printf '%s\n' "$$report"; exit 1; }
 
 .PHONY: types
 types: $(INSTALLED) ## mypy --strict

@@ -16,9 +16,9 @@ from services.notifications.sealing import Keyring
 from services.notifications.settings import NotificationsSettings
 from services.signin.signer import JWKS_PATH
 from shared.db.work import Database, Reading
-from shared.http.health import is_migrated
 from shared.http.jwks import fetch_key_set, read_keys
-from shared.http.metrics import Metrics
+from shared.http.server.health import is_migrated
+from shared.http.server.metrics import Metrics
 from shared.http.tokens import ALGORITHMS
 from shared.messaging.rabbit import consumers_of_queues, dead_letter_queue_name, queue_name
 from shared.serve import refuse_advanced_clock

@@ -17,9 +17,9 @@ from uvicorn.supervisors import Multiprocess
 
 from shared import logs
 from shared.db.work import Database
-from shared.http.docs import docs_routes
-from shared.http.framing import Framing
-from shared.http.metrics import count_together
+from shared.http.docs.site import docs_routes
+from shared.http.server.framing import Framing
+from shared.http.server.metrics import count_together
 from shared.messaging.rabbit import RabbitBus
 from shared.service import ALL_PARTS, Part, Service, create_app
 from shared.settings import ending_if_refused

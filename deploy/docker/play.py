@@ -8,10 +8,10 @@ import httpx
 from rich.console import Console
 
 from deploy.declared import services
+from deploy.demo.caller import Caller, Unexpected
+from deploy.demo.story import Demo
+from deploy.demo.systems import MembersSystems
 from deploy.docker.advancing import advance_deployed
-from deploy.embedded.caller import Caller, Unexpected
-from deploy.embedded.demo import Demo
-from deploy.embedded.systems import MembersSystems
 from deploy.issuer import DevelopmentIssuer
 from shared.http.idempotency import HEADER
 from shared.kernel.actor import Role

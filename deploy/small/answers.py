@@ -4,8 +4,8 @@ import re
 from urllib.parse import quote
 
 from deploy.small.system import Stop
+from shared.kernel.addresses import address_in, is_mail_address
 from shared.kernel.keys import keys_in
-from shared.kernel.mail import address_in, is_mail_address
 from shared.settings import RESERVED
 
 SECRET = "AGE-SECRET-KEY-1"  # noqa: S105 - how every key of age begins

@@ -15,8 +15,8 @@ from shutil import rmtree
 from zipfile import ZipFile
 from zoneinfo import ZoneInfo
 
-from deploy.backup_file import LAST_KEPT
-from deploy.deletion_list import LIST, add, lines_in
+from deploy.backups.backup_file import LAST_KEPT
+from deploy.backups.deletion_list import LIST, add, lines_in
 from deploy.small import deletions, settings
 from deploy.small.place import Place
 from deploy.small.system import BACKUPS, KEYS, RELEASE, Stop, run

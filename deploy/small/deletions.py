@@ -9,7 +9,7 @@ from pathlib import Path
 from shutil import copyfile
 from tempfile import TemporaryDirectory
 
-from deploy import deletion_list
+from deploy.backups import deletion_list
 from deploy.small.place import Place
 from deploy.small.system import Stop
 

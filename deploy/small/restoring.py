@@ -13,8 +13,8 @@ from zipfile import BadZipFile
 
 from rich.filesize import decimal
 
-from deploy.backup_file import REVISIONS, BackupFile
-from deploy.deletion_list import LIST
+from deploy.backups.backup_file import REVISIONS, BackupFile
+from deploy.backups.deletion_list import LIST
 from deploy.small import answers, backups, deletions, releases, settings
 from deploy.small.asking import ask
 from deploy.small.place import Place

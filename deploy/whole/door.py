@@ -18,7 +18,7 @@ from deploy.whole.places import Busy, Place, Places
 from deploy.whole.refusals import refusal
 from services.signin.protocol import PREFIX
 from shared.http.bodies import FIRST_SECONDS, LOWEST_SPEED
-from shared.http.framing import MOST_BYTES, SMALL
+from shared.http.server.framing import MOST_BYTES, SMALL
 from shared.http.throttling import Limits
 from shared.kernel.errors import TooOften
 from shared.kernel.headers import network_of

@@ -11,8 +11,8 @@ from starlette.routing import BaseRoute, Route
 from starlette.types import ASGIApp, Lifespan, Receive, Scope, Send
 
 from shared.http import problems
-from shared.http.docs import docs_routes
-from shared.http.health import health_routes
+from shared.http.docs.site import docs_routes
+from shared.http.server.health import health_routes
 from shared.kernel.errors import errors_in
 
 

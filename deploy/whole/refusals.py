@@ -4,8 +4,8 @@ from starlette.datastructures import Headers
 from starlette.responses import HTMLResponse, JSONResponse, Response
 from starlette.types import Scope
 
-from shared.http.framing import MOST_BYTES
 from shared.http.problems import MEDIA_TYPE
+from shared.http.server.framing import MOST_BYTES
 from shared.kernel.headers import prefers
 
 _MEGABYTES = MOST_BYTES // 1024**2

@@ -7,7 +7,7 @@ from typing import Any
 from starlette.datastructures import FormData
 
 from services.portal.house_rules import SHORT_FORM, text_of_change
-from shared.kernel.mail import is_mail_address
+from shared.kernel.addresses import is_mail_address
 
 BY_HAND: Mapping[str, str] = {
     "POST applications": "forms/application",

@@ -7,7 +7,7 @@ from typing import Any
 
 from services.portal.filling import fields_of
 from services.portal.words import Words
-from shared.kernel.mail import is_mail_address
+from shared.kernel.addresses import is_mail_address
 
 COLUMNS = (
     *("legal_name_zh", "identifier", "sectors", "legal_representative", "contact_email"),

@@ -38,8 +38,8 @@ from services.signin.second_factor import SecondFactor
 from services.signin.signer import Signer
 from services.signin.systems import Systems
 from shared.http.head import HeadMiddleware
+from shared.kernel.addresses import is_mail_address
 from shared.kernel.headers import network_of
-from shared.kernel.mail import is_mail_address
 from shared.logs import get_logger
 from shared.mail import fault_of, reason_of
 from shared.settings import SuiteSettings, officers_in

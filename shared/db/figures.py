@@ -1,4 +1,4 @@
-"""The parameters of the counts for the board, see ``shared.http.figures``."""
+"""The parameters of the counts for the board, see ``shared.http.routes.figures``."""
 
 from collections.abc import Mapping
 from typing import Any

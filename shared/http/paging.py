@@ -16,8 +16,8 @@ from sqlalchemy.sql import operators
 from shared.db.statements import KEPT_STATEMENTS, order_of
 from shared.db.work import Reading
 from shared.http.dependencies import CurrentActor
+from shared.http.lists_as_sheets import wanted_table
 from shared.http.problems import CursorInvalid, TableTooLong
-from shared.http.tables import wanted_table
 
 DEFAULT_LIMIT, MOST = 50, 200
 MOST_OF_A_TABLE = 100_000

@@ -18,8 +18,8 @@ from starlette.exceptions import HTTPException
 from starlette.responses import Response
 from starlette.routing import Route
 
+from shared.http.field_problems import message_of
 from shared.http.head import HeadMiddleware
-from shared.http.messages import message_of
 from shared.http.strict import UnreadableBody
 from shared.kernel.errors import Conflict, Forbidden, Invalid, NotFound, Refusal, TooOften
 from shared.kernel.text import Language, Text

@@ -4,8 +4,8 @@ from dataclasses import dataclass
 from enum import IntEnum, StrEnum
 from typing import Final, Literal
 
+from shared.kernel.addresses import is_mail_address
 from shared.kernel.errors import NotFound
-from shared.kernel.mail import is_mail_address
 
 
 class Role(StrEnum):

@@ -7,9 +7,9 @@ import re
 from collections.abc import Sequence
 from unicodedata import east_asian_width
 
+from shared.kernel.addresses import address_in, is_mail_address
 from shared.kernel.credit_code import normalised
 from shared.kernel.list_columns import meaning_of
-from shared.kernel.mail import address_in, is_mail_address
 from shared.kernel.names import comparable, retyped
 
 KEYS = ("legal_name_zh", "legal_name_en", "identifier", "id")

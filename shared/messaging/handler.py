@@ -10,12 +10,12 @@ from typing import Any, TypeAlias
 from sqlalchemy import text
 
 from shared.contracts.base import Event
-from shared.db.clock import due_at
+from shared.db.stored_times import due_at
 from shared.db.wakeups import Topic
 from shared.db.work import Database, Work
 from shared.kernel.errors import NotFound, Refusal
 from shared.logs import get_logger, origin
-from shared.messaging.kept import understood_types
+from shared.messaging.unknown_events import understood_types
 from shared.tracing import end_span, start_span
 
 log = get_logger(__name__)

@@ -5,7 +5,7 @@ from typing import Any
 
 from sqlalchemy import Row, text
 
-from shared.db.clock import due_at
+from shared.db.stored_times import due_at
 from shared.db.wakeups import CALM_SECONDS, Topic
 from shared.db.work import Database, Work
 from shared.messaging.bus import Bus, BusUnavailable, Message, PublishResult

@@ -6,11 +6,11 @@ from sqlalchemy import select, text
 
 from shared.contracts.catalog import CATALOG
 from shared.contracts.replay import ReplayRequested
-from shared.db.clock import past
 from shared.db.event_tables import RETAINED
 from shared.db.roster import watermark
 from shared.db.roster_changes import ROSTER_EVENTS
 from shared.db.rulebooks import rulebooks
+from shared.db.stored_times import past
 from shared.db.wakeups import Topic
 from shared.db.work import Work
 from shared.kernel.ids import new_id

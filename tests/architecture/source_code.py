@@ -4,6 +4,7 @@ import ast
 import subprocess
 import sys
 from collections.abc import Iterator
+from configparser import ConfigParser
 from functools import cache
 from importlib import import_module
 from pathlib import Path
@@ -43,18 +44,19 @@ def imports_of(file: Path) -> Iterator[tuple[str, str | None]]:
             yield from ((node.module or "", alias.name) for alias in node.names)
 
 
-def room(service: str, name: str) -> list[Path]:
-    """The files of the module or package ``name``, in the core of ``service`` and in its optional features."""
-    core = ROOT / "services" / service
-    features = sorted(file.parent for file in core.glob("optional/*/__init__.py"))
-    return [file for home in (core, *features) for file in _files_of(home / name)]
+def subjects_of(service: str) -> list[str]:
+    """The subject packages of ``service``, from the bottom to the top, as ``.importlinter`` orders them."""
+    contracts = ConfigParser()
+    contracts.read(ROOT / ".importlinter")
+    layers = contracts[f"importlinter:contract:{service}"]["layers"].split()
+    return [name for name in reversed(layers) if (ROOT / "services" / service / name).is_dir()]
 
 
-def _files_of(folder: Path) -> list[Path]:
-    if (folder / "__init__.py").exists():
-        return sources(str(folder.relative_to(ROOT)))
-    file = folder.with_suffix(".py")
-    return [file] if file.exists() else []
+def layer_files(service: Path, layer: str) -> list[Path]:
+    """The files of ``layer`` in the folder ``service``: at its root, in its subjects and in its optional features."""
+    homes = [service, *service.glob("*/"), *service.glob("optional/*/")]
+    patterns = (f"{layer}.py", f"{layer}/**/*.py")
+    return sorted({file for home in homes for pattern in patterns for file in home.glob(pattern)})
 
 
 def declared(service: str) -> Service:

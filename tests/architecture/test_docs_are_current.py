@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from deploy.embedded.tries import TRIES
+from deploy.trial.tries import TRIES
 from tests.architecture.generate_docs import DOCUMENTS, text_of
 from tests.architecture.source_code import ROOT
 

@@ -13,45 +13,56 @@ from tests.architecture.source_code import FLOORS, ROOT, SERVICES
 
 CONFIGURATION = ".importlinter"
 
+MEMBERSHIP, CASES = "services.membership", "services.cases"
+AMENDMENTS, NOTIFICATIONS = "services.amendments", "services.notifications"
+
 VIOLATIONS = [
-    ("floors", "shared/timers.py", "import services"),
-    (
-        "independence",
-        "services/membership/domain/rules.py",
-        "from services.notifications.domain import errors as theirs",
-    ),
-    ("independence", "services/portal/home.py", "import services.membership.settings"),
-    ("independence", "services/portal/home.py", "import services.cases.domain.errors"),
-    ("independence", "services/signin/letter.py", "import services.notifications.settings"),
-    ("independence", "services/cases/settings.py", "import services.portal.words"),
-    ("rooms", "services/membership/reactions.py", "from services.membership.api import routing"),
-    ("rooms", "services/notifications/usecases/inbox.py", "import services.notifications.settings"),
-    ("rooms", "services/notifications/helpers.py", ""),
-    ("optional", "services/notifications/timers.py", "import services.notifications.optional.feed"),
+    ("floors", "shared.timers", "services"),
+    ("independence", f"{MEMBERSHIP}.register.domain.rules", f"{NOTIFICATIONS}.notices.errors"),
+    ("independence", "services.portal.home", f"{MEMBERSHIP}.settings"),
+    ("independence", "services.signin.letter", f"{NOTIFICATIONS}.settings"),
+    ("independence", f"{CASES}.settings", "services.portal.words"),
+    ("membership", f"{MEMBERSHIP}.bulletins.domain", f"{MEMBERSHIP}.officers.errors"),
+    ("cases", f"{CASES}.results.domain", f"{CASES}.oversight.errors"),
+    ("amendments", f"{AMENDMENTS}.founding.errors", f"{AMENDMENTS}.overview.errors"),
+    ("notifications", f"{NOTIFICATIONS}.association.domain", f"{NOTIFICATIONS}.petitions.errors"),
+    ("notifications", f"{NOTIFICATIONS}.helpers", "json"),
+    ("layers", f"{NOTIFICATIONS}.petitions.errors", f"{NOTIFICATIONS}.petitions.domain"),
+    ("layers", f"{NOTIFICATIONS}.mail.outbound", f"{NOTIFICATIONS}.mail.store.mailbox"),
+    ("api", f"{MEMBERSHIP}.reactions", f"{MEMBERSHIP}.register.api"),
+    ("api", f"{MEMBERSHIP}.corrections.usecases", f"{MEMBERSHIP}.register.api"),
+    ("api", f"{CASES}.optional.clearances.store", f"{CASES}.docket.api"),
+    ("api", f"{AMENDMENTS}.drafts.usecases", f"{AMENDMENTS}.desk"),
+    ("schemas", f"{CASES}.disputes.usecases", f"{CASES}.docket.schemas.bodies"),
+    ("usecases", f"{MEMBERSHIP}.officers.store", f"{MEMBERSHIP}.register.usecases"),
+    ("usecases", f"{CASES}.optional.clearances.store", f"{CASES}.docket.usecases.docket"),
+    ("tables", f"{CASES}.oversight.tables", f"{CASES}.results.store"),
+    ("entry-points", f"{NOTIFICATIONS}.inbox.usecases", f"{NOTIFICATIONS}.settings"),
+    ("entry-points", f"{CASES}.optional.clearances.usecases", f"{CASES}.timers"),
+    ("optional", f"{NOTIFICATIONS}.timers", f"{NOTIFICATIONS}.optional.feed"),
     (
         "features",
-        "services/notifications/optional/feed/usecases.py",
-        "from services.notifications.optional.feed import api",
+        f"{NOTIFICATIONS}.optional.public_log.store",
+        f"{NOTIFICATIONS}.optional.public_log.timers",
     ),
-    ("core", "services/notifications/optional/feed/domain.py", "import fastapi"),
-    ("core", "services/notifications/domain/notice.py", "import fastapi"),
-    ("core", "services/membership/domain/member.py", "from shared.contracts import membership"),
-    ("core", "shared/kernel/terms.py", "import pydantic"),
-    ("language", "shared/contracts/cases.py", "import httpx"),
-    ("foundation", "shared/messaging/bus.py", "from shared.http import etags"),
-    ("foundation", "shared/utils.py", ""),
-    ("broker", "deploy/clock.py", "import aio_pika"),
-    ("broker", "shared/messaging/relay.py", "import aiormq"),
-    (
-        "cycles",
-        "services/membership/store/tables.py",
-        "from services.membership.store import members as stored",
-    ),
-    ("front-door", "deploy/clock.py", "from services.membership.domain import errors"),
-    ("workbooks", "services/membership/usecases/imports.py", "import openpyxl"),
-    ("mail", "services/notifications/usecases/notice_mail.py", "import aiosmtplib"),
-    ("production", "shared/db/work.py", "import tests.support"),
+    ("core", f"{NOTIFICATIONS}.optional.feed.domain", "fastapi"),
+    ("core", f"{NOTIFICATIONS}.notices.domain.notice", "fastapi"),
+    ("core", f"{NOTIFICATIONS}.circulars.errors", "pydantic"),
+    ("core", f"{MEMBERSHIP}.register.domain.member", "shared.contracts.membership"),
+    ("core", "shared.kernel.terms", "pydantic"),
+    ("language", "shared.contracts.cases", "httpx"),
+    ("foundation", "shared.messaging.bus", "shared.http.etags"),
+    ("foundation", "shared.utils", "json"),
+    ("broker", "deploy.clock", "aio_pika"),
+    ("broker", "shared.messaging.relay", "aiormq"),
+    ("cycles", f"{MEMBERSHIP}.register.store.rows", f"{MEMBERSHIP}.register.store.members"),
+    ("cycles", "deploy.postgres.binaries", "deploy.trial.suite"),
+    ("front-door", "deploy.clock", f"{MEMBERSHIP}.register.errors"),
+    ("workbooks", f"{MEMBERSHIP}.imports.usecases.imports", "openpyxl"),
+    ("mail", f"{NOTIFICATIONS}.mail.usecases.notice_mail", "aiosmtplib"),
+    ("production", "shared.db.work", "tests.support"),
 ]
+"""A contract, a module, and an import in that module that breaks the contract."""
 
 
 @pytest.fixture
@@ -98,24 +109,28 @@ def test_the_code_keeps_all_contracts() -> None:
     assert broken_in(ROOT) == []
 
 
-def test_the_rooms_of_all_services_but_the_pages_and_sign_in_are_checked() -> None:
-    written = ConfigParser()
-    written.read(ROOT / CONFIGURATION)
-    checked = written["importlinter:contract:rooms"]["containers"].split()
-    assert checked == [f"services.{service}" for service in SERVICES]
+def test_every_service_with_a_database_has_a_contract_for_its_subjects() -> None:
+    assert set(SERVICES) <= set(contracts().values())
     packages = {file.parent.name for file in ROOT.glob("services/*/__init__.py")}
     assert packages == {*SERVICES, "portal", "signin"}
 
 
-def test_every_contract_has_an_example_violation() -> None:
-    assert set(contracts().values()) == {contract for contract, _, _ in VIOLATIONS}
+def plant(folder: Path, module: str, imported: str) -> None:
+    with (folder / f"{module.replace('.', '/')}.py").open("a", encoding="utf-8") as file:
+        file.write(f"\nimport {imported}\n")
+
+
+def test_the_violations_together_break_every_contract(copy: Path) -> None:
+    for _, module, imported in VIOLATIONS:
+        plant(copy, module, imported)
+    assert broken_in(copy) == list(contracts().values())
+    assert {contract for contract, _, _ in VIOLATIONS} == set(contracts().values())
 
 
 @pytest.mark.soak  # a second each
-@pytest.mark.parametrize(("contract", "file", "line"), VIOLATIONS)
-def test_a_violation_breaks_only_its_contract(
-    copy: Path, contract: str, file: str, line: str
+@pytest.mark.parametrize(("contract", "module", "imported"), VIOLATIONS)
+def test_each_violation_alone_breaks_its_contract(
+    copy: Path, contract: str, module: str, imported: str
 ) -> None:
-    with (copy / file).open("a", encoding="utf-8") as module:
-        module.write(f"\n{line}\n")
-    assert broken_in(copy) == [contract]
+    plant(copy, module, imported)
+    assert contract in broken_in(copy)

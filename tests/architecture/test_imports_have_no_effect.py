@@ -71,7 +71,7 @@ def test_commands_that_only_call_the_api_import_of_the_services_only_the_signer(
     fresh_python(
         "import sys, deploy.cli\n"
         "assert sys.modules.keys().isdisjoint({'structlog', 'uvloop'})\n"
-        "import deploy.issuer, deploy.oversight, deploy.verify, deploy.embedded.advancing\n"
+        "import deploy.issuer, deploy.oversight, deploy.verify, deploy.trial.advancing\n"
         "loaded = {name for name in sys.modules if name.startswith('services.')}\n"
         "assert loaded == {'services.signin', 'services.signin.signer'}, loaded"
     )

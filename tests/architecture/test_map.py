@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.architecture.source_code import FLOORS, ROOT, tree_of
+from tests.architecture.source_code import FLOORS, ROOT, SERVICES, subjects_of, tree_of
 
 CORE = ROOT / "ARCHITECTURE.md"
 PAGES = sorted(ROOT.glob("docs/architecture/*.md"))
@@ -54,3 +54,9 @@ def test_each_page_is_linked_and_each_optional_feature_is_listed() -> None:
     features = ROOT.glob("services/*/optional/*/__init__.py")
     listed = re.findall(r"^\| `(services/\S+)` \|", text, re.MULTILINE)
     assert sorted(listed) == sorted(str(file.parent.relative_to(ROOT)) for file in features)
+
+
+def test_the_architecture_lists_all_subjects_in_their_order() -> None:
+    listed = re.findall(r"^\| `(\w+)/(\w+)` \|", CORE.read_text(encoding="utf-8"), re.MULTILINE)
+    for service in SERVICES:
+        assert [subject for owner, subject in listed if owner == service] == subjects_of(service)

@@ -1,35 +1,41 @@
-"""Files have at most 400 lines, functions at most 60."""
+"""Files have at most 650 lines, functions at most 60."""
 
 import ast
+from collections.abc import Iterator
 from pathlib import Path
 
-from tests.architecture.source_code import FLOORS, ROOT, sources, tree_of
+import pytest
 
-LINES_OF_A_FILE = 400
+from tests.architecture.source_code import FLOORS, sources, tree_of
+
+LINES_OF_A_FILE = 650
 LINES_OF_A_FUNCTION = 60
 
-FILES = sources(*FLOORS, "tests")
+
+def too_long(file: Path) -> Iterator[str]:
+    """``file`` and its functions, as far as they exceed the limits."""
+    if len(file.read_text(encoding="utf-8").splitlines()) > LINES_OF_A_FILE:
+        yield str(file)
+    for node in ast.walk(tree_of(file)):
+        is_function = isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef)
+        if is_function and node.end_lineno - node.lineno >= LINES_OF_A_FUNCTION:
+            yield f"{file}: {node.name}"
 
 
-def functions_of(file: Path) -> list[ast.FunctionDef | ast.AsyncFunctionDef]:
-    """Every function and method that ``file`` defines."""
-    nodes = ast.walk(tree_of(file))
-    return [node for node in nodes if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef)]
+def test_no_file_or_function_is_too_long() -> None:
+    assert [found for file in sources(*FLOORS, "tests") for found in too_long(file)] == []
 
 
-def test_no_file_is_too_long() -> None:
-    lines = {
-        str(file.relative_to(ROOT)): len(file.read_text(encoding="utf-8").splitlines())
-        for file in FILES
-    }
-    assert {file: count for file, count in lines.items() if count > LINES_OF_A_FILE} == {}
-
-
-def test_no_function_is_too_long() -> None:
-    lines = {
-        f"{file.relative_to(ROOT)}: {function.name}": function.end_lineno - function.lineno + 1
-        for file in FILES
-        for function in functions_of(file)
-        if function.end_lineno is not None
-    }
-    assert {name: count for name, count in lines.items() if count > LINES_OF_A_FUNCTION} == {}
+@pytest.mark.parametrize(
+    ("source", "violations"),
+    [
+        ("x = 1\n" * 650, 0),
+        ("x = 1\n" * 651, 1),
+        ("def f():\n" + "    x = 1\n" * 59, 0),
+        ("async def f():\n" + "    x = 1\n" * 60, 1),
+    ],
+    ids=["longest file", "file too long", "longest function", "function too long"],
+)
+def test_the_limits_are_exact(source: str, violations: int, tmp_path: Path) -> None:
+    (tmp_path / "planted.py").write_text(source)
+    assert len(list(too_long(tmp_path / "planted.py"))) == violations

@@ -14,8 +14,8 @@ from typing import Any
 
 import httpx
 
-from deploy.embedded.caller import Caller, if_match
-from deploy.embedded.member_list import invented_member_list
+from deploy.demo.caller import Caller, if_match
+from deploy.demo.member_list import invented_member_list
 from deploy.issuer import DevelopmentIssuer
 from shared.kernel.actor import Role
 from shared.settings import OWN_ISSUER

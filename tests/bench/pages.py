@@ -9,10 +9,10 @@ import httpx
 from rich.console import Console
 from starlette.applications import Starlette
 
-from deploy.embedded.demo import Demo
-from deploy.embedded.member_list import invented_member_list
-from deploy.embedded.suite import SERVICES
-from deploy.embedded.systems import MembersSystems
+from deploy.demo.member_list import invented_member_list
+from deploy.demo.story import Demo
+from deploy.demo.systems import MembersSystems
+from deploy.trial.suite import SERVICES
 from services.portal.app import Portal
 from services.portal.sign_in import MEMBER, TOKEN, SignIn
 from tests.bench.goal import Measured, Ratio, interleaved, size

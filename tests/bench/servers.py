@@ -11,7 +11,7 @@ from statistics import median
 import aio_pika
 from aio_pika.abc import AbstractIncomingMessage
 
-from deploy.embedded.postgres import EmbeddedPostgres
+from deploy.postgres.server import EmbeddedPostgres
 from shared.contracts.catalog import bindings_of
 from shared.db.migrations import upgrade
 from shared.db.work import Database, Reading

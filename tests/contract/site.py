@@ -9,7 +9,7 @@ import httpx
 from fastapi import FastAPI
 from starlette.applications import Starlette
 
-from shared.http.docs import docs_routes
+from shared.http.docs.site import docs_routes
 from shared.kernel.errors import Conflict, Refusal, errors_in
 from shared.kernel.text import Text
 

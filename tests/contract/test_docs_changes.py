@@ -54,7 +54,7 @@ def test_each_kind_of_addition_is_listed_without_the_parts_of_new_things() -> No
 
 
 async def test_the_page_shows_the_whole_list(host: httpx.AsyncClient) -> None:
-    made = json.loads((ROOT / "shared" / "http" / "pages" / "changes.json").read_bytes())
+    made = json.loads((ROOT / "shared/http/docs/pages/changes.json").read_bytes())
     words = (await page_at(host, "/docs/changes")).words
     assert f"since release {made['since']}." in words
     rows = [row for section in made["sections"].values() for row in section.items()]

@@ -105,7 +105,7 @@ async def test_assets_are_cached_for_ever_only_if_the_url_contains_their_hash(
 
 def test_fastapi_offline_is_not_imported() -> None:
     program = (
-        "import sys; from shared.http.docs import docs_routes, _asset_bytes;"
+        "import sys; from shared.http.docs.site import docs_routes, _asset_bytes;"
         "assert _asset_bytes('swagger-ui.css'); print('fastapi_offline' in sys.modules)"
     )
     answer = subprocess.run(

@@ -7,7 +7,7 @@ import httpx
 import pytest
 
 from shared.contracts.catalog import CATALOG, published_examples
-from shared.http.docs import NO_SUCH_PAGE, describe_type
+from shared.http.docs.site import NO_SUCH_PAGE, describe_type
 from shared.http.problems import status_of
 from shared.kernel.errors import Conflict, Refusal
 from tests.contract.site import HOSTILE, MEMBERSHIP, REFUSALS, Page, host_of, page_at, service_app

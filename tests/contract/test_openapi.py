@@ -8,8 +8,8 @@ import pytest
 from jsonschema import Draft202012Validator  # type: ignore[import-untyped]
 
 from deploy.declared import services
-from shared.http.joined import joined
-from shared.http.json_schema import NULL, SCHEMAS, Schema, name_in, objects_in, used_by
+from shared.http.docs.joined import joined
+from shared.http.docs.json_schema import NULL, SCHEMAS, Schema, name_in, objects_in, used_by
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, create_app
 from tests.support.documented import check_documented

@@ -11,8 +11,8 @@ from zoneinfo import ZoneInfo
 import pytest
 from playwright.async_api import Browser, Page
 
-from deploy.embedded.caller import Caller
-from deploy.embedded.suite import SERVICES, EmbeddedSuite, prepare, serving
+from deploy.demo.caller import Caller
+from deploy.trial.suite import SERVICES, EmbeddedSuite, prepare, serving
 from services.portal.sign_in import TOKEN
 from shared.kernel.actor import Role
 from tests.architecture.source_code import ROOT

@@ -10,9 +10,9 @@ import pytest
 from pydantic import SecretStr
 from starlette.applications import Starlette
 
-from deploy.embedded.caller import Caller
-from deploy.embedded.suite import SERVICES, prepare, serving
+from deploy.demo.caller import Caller
 from deploy.issuer import DevelopmentIssuer
+from deploy.trial.suite import SERVICES, prepare, serving
 from deploy.whole.host import Host
 from services.membership.service import membership
 from services.membership.settings import MembershipSettings
@@ -22,7 +22,7 @@ from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, create_app
 from shared.settings import OWN_ISSUER, SuiteSettings
-from tests.e2e.test_frontend import oidc_provider, signed_in_at
+from tests.e2e.test_external_issuer import oidc_provider, signed_in_at
 from tests.integration.http.sockets import listening
 from tests.support.browser import chromium
 from tests.support.mailbox import Mailbox, mailbox

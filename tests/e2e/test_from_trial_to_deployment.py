@@ -12,10 +12,10 @@ from typing import Any
 
 import pytest
 
-from deploy.embedded.caller import Caller
-from deploy.embedded.postgres import EmbeddedPostgres
-from deploy.embedded.suite import AUTHORITY_KEY, SERVICES, prepare, serving
+from deploy.demo.caller import Caller
 from deploy.oversight import open_report, read_key, seal_answer
+from deploy.postgres.server import EmbeddedPostgres
+from deploy.trial.suite import AUTHORITY_KEY, SERVICES, prepare, serving
 from shared.kernel.actor import Role
 from tests.support.association import Story, association, story_of
 from tests.support.broker import RabbitNode

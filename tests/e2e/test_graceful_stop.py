@@ -8,10 +8,10 @@ import pytest
 from rich.console import Console
 from sqlalchemy import text
 
-from deploy.embedded.caller import Caller
-from deploy.embedded.demo import Demo
-from deploy.embedded.member_list import invented_member_list
-from deploy.embedded.systems import MembersSystems
+from deploy.demo.caller import Caller
+from deploy.demo.member_list import invented_member_list
+from deploy.demo.story import Demo
+from deploy.demo.systems import MembersSystems
 from shared.db.work import Database
 from tests.support.broker import RabbitNode
 from tests.support.eventually import eventually

@@ -20,13 +20,13 @@ import httpx
 import pytest
 
 from deploy.declared import services as declared
-from deploy.embedded.member_list import invented_identifier
+from deploy.demo.member_list import invented_identifier
 from deploy.issuer import DevelopmentIssuer
 from services.signin.signer import Signer
 from shared.service import Service
 from shared.settings import OWN_ISSUER
 from tests.architecture.source_code import ROOT
-from tests.integration.deploy.test_secrets import SETTINGS
+from tests.integration.deploy.docker.test_secret_rotation import SETTINGS
 from tests.support.broker import RabbitNode
 from tests.support.containers import Machine
 from tests.support.postgres import TestPostgres, connected

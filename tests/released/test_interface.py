@@ -14,7 +14,7 @@ from deploy.cli import app
 from deploy.declared import services
 from shared.contracts.asyncapi import EVENTS_EXCHANGE
 from shared.contracts.base import Envelope
-from shared.kernel.mail import ADDRESS
+from shared.kernel.addresses import ADDRESS
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service, create_app
 from tests.contract.freeze import SCHEMAS

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from deploy.embedded.association import CONDUCT, NO_CONFLICT, finding
+from deploy.demo.association import CONDUCT, NO_CONFLICT, finding
 from tests.support.case_office import CaseOffice
 
 C = 2

@@ -5,10 +5,10 @@ from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
 from typing import Any
 
-from deploy.embedded.association import Association
-from deploy.embedded.caller import Caller, path_of
-from deploy.embedded.member_list import invented_member_list
-from deploy.embedded.published import published
+from deploy.demo.association import Association
+from deploy.demo.caller import Caller, path_of
+from deploy.demo.member_list import invented_member_list
+from deploy.demo.published import published
 from shared.kernel.actor import Role
 from tests.support.eventually import eventually
 from tests.support.topologies import Suite

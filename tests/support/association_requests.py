@@ -4,7 +4,7 @@ import io
 
 import segno
 
-from deploy.embedded.example import ASSOCIATION
+from deploy.demo.example import ASSOCIATION
 from tests.support.world import Request, Who, World
 
 

@@ -4,7 +4,7 @@ from typing import Any
 
 import httpx
 
-from deploy.embedded.caller import Caller
+from deploy.demo.caller import Caller
 
 NO_OBJECT = frozenset(
     [

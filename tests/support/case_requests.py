@@ -4,8 +4,8 @@ from collections.abc import Awaitable, Callable, Mapping
 from datetime import date, timedelta
 from typing import Any
 
-from deploy.embedded.association import CONDUCT, NO_CONFLICT, TEXT
-from deploy.embedded.caller import if_match, path_of
+from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT
+from deploy.demo.caller import if_match, path_of
 from tests.support.case_stages import (
     CHALLENGE,
     DECISION,

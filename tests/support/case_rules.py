@@ -6,7 +6,7 @@ from typing import Any
 
 from sqlalchemy import text
 
-from deploy.embedded.caller import Caller
+from deploy.demo.caller import Caller
 from tests.support.case_dockets import Docket
 from tests.support.case_walk import Walk
 from tests.support.case_words import PROMISE

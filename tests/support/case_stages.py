@@ -6,8 +6,8 @@ request needs; other officers do the steps before it.
 
 from typing import Any
 
-from deploy.embedded.association import CONDUCT, NO_CONFLICT, TEXT, finding
-from deploy.embedded.caller import Caller, path_of
+from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT, finding
+from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
 from tests.support.world import Who, World
 

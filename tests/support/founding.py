@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from deploy.embedded.caller import Caller
+from deploy.demo.caller import Caller
 from tests.support.convention import an_import
 
 ONE_AGREES = {

@@ -1,6 +1,6 @@
 """Successful requests for the operations that put a mistake right. Each waits for a second officer."""
 
-from deploy.embedded.caller import if_match, path_of
+from deploy.demo.caller import if_match, path_of
 from tests.support.member_requests import post
 from tests.support.world import Request, Who, World
 

@@ -8,7 +8,7 @@ from typing import Any
 from pydantic import SecretStr
 from sqlalchemy import text
 
-from deploy.embedded.caller import Caller
+from deploy.demo.caller import Caller
 from shared.contracts.base import RegisterChange
 from shared.contracts.membership import Ending
 from shared.db.event_tables import test_clock

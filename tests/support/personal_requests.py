@@ -1,6 +1,6 @@
 """A successful request for each operation on requests to delete personal data."""
 
-from deploy.embedded.caller import path_of
+from deploy.demo.caller import path_of
 from shared.kernel.ids import new_id
 from tests.support.member_requests import get, post
 from tests.support.world import Request, Who, World

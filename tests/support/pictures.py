@@ -7,10 +7,10 @@ from tempfile import TemporaryDirectory
 from playwright.async_api import Page
 from rich.console import Console
 
-from deploy.embedded.meeting import INVITATION
-from deploy.embedded.playing import fill_example
-from deploy.embedded.postgres import EmbeddedPostgres
-from deploy.embedded.suite import EmbeddedSuite, prepare, serving
+from deploy.demo.meeting import INVITATION
+from deploy.postgres.server import EmbeddedPostgres
+from deploy.trial.playing import fill_example
+from deploy.trial.suite import EmbeddedSuite, prepare, serving
 from services.portal.app import HERE
 from shared import logs
 from tests.support.browser import chromium

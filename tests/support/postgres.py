@@ -14,8 +14,8 @@ import asyncpg
 from sqlalchemy import MetaData, TextClause, text
 from sqlalchemy.ext.asyncio import create_async_engine
 
-from deploy.embedded.data_folder import remove_abandoned
-from deploy.embedded.postgres import EmbeddedPostgres
+from deploy.postgres.data_folder import remove_abandoned
+from deploy.postgres.server import EmbeddedPostgres
 from shared.db import acts, event_tables, roster, rulebooks, searching
 from shared.db.event_tables import PROCEDURE_NOW
 from shared.db.work import Database

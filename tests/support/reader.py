@@ -6,7 +6,7 @@ from typing import Any
 import httpx
 from markupsafe import Markup
 
-from deploy.embedded.caller import Caller, path_of
+from deploy.demo.caller import Caller, path_of
 from services.portal.app import DONE
 from services.portal.sign_in import MEMBER, TOKEN
 from shared.kernel.actor import Role

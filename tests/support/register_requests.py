@@ -1,7 +1,7 @@
 """A successful request for each operation on claim codes, the register, bulletins and imports."""
 
-from deploy.embedded.caller import path_of
-from deploy.embedded.member_list import invented_member_list
+from deploy.demo.caller import path_of
+from deploy.demo.member_list import invented_member_list
 from tests.support.member_requests import CSV, get, post
 from tests.support.world import Request, Who, World
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from shared.http.health import newest_revision
+from shared.http.server.health import newest_revision
 from shared.service import Service
 from tests.architecture.source_code import FLOORS, ROOT
 

@@ -11,8 +11,8 @@ from pathlib import Path
 
 import httpx
 
-from deploy.embedded.postgres import EmbeddedPostgres
-from deploy.embedded.suite import SERVICES
+from deploy.postgres.server import EmbeddedPostgres
+from deploy.trial.suite import SERVICES
 from services.signin.signer import Signer
 from shared.settings import OWN_ISSUER
 from tests.support.ports import free_port

@@ -6,7 +6,7 @@ from contextlib import AsyncExitStack, asynccontextmanager
 import httpx
 from fastapi import FastAPI
 
-from deploy.embedded.caller import Caller
+from deploy.demo.caller import Caller
 from deploy.issuer import DevelopmentIssuer
 from shared.db.work import Database
 from shared.kernel.actor import Role

@@ -2,7 +2,7 @@
 
 from itertools import count
 
-from deploy.embedded.caller import path_of
+from deploy.demo.caller import path_of
 from tests.support.convention import an_import
 from tests.support.founding import an_initiating_unit
 from tests.support.world import Request, Who, World

@@ -17,10 +17,10 @@ from pydantic import SecretStr
 
 from deploy.clock import TestClock, Timed
 from deploy.declared import services as all_services
+from deploy.demo.caller import Caller
 from deploy.docker.databases import migrate
-from deploy.embedded.caller import Caller
-from deploy.embedded.suite import SERVICES, prepare, serving
 from deploy.issuer import DevelopmentIssuer
+from deploy.trial.suite import SERVICES, prepare, serving
 from services.amendments.service import amendments
 from services.amendments.settings import AmendmentsSettings
 from services.cases.service import cases

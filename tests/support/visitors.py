@@ -9,8 +9,8 @@ from urllib.parse import urljoin
 
 import httpx
 
-from deploy.embedded.caller import Caller
-from deploy.embedded.member_list import invented_member_list
+from deploy.demo.caller import Caller
+from deploy.demo.member_list import invented_member_list
 from shared.kernel.actor import Role
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox

@@ -15,8 +15,8 @@ from fastapi import FastAPI
 from pydantic import SecretStr
 
 from deploy.clock import TestClock, Timed
-from deploy.embedded.caller import Caller, if_match, path_of, signed_in
-from deploy.embedded.member_list import invented_identifier, invented_member_list
+from deploy.demo.caller import Caller, if_match, path_of, signed_in
+from deploy.demo.member_list import invented_identifier, invented_member_list
 from deploy.issuer import DevelopmentIssuer
 from deploy.whole.host import Host
 from services.amendments.service import amendments

@@ -3,7 +3,7 @@
 from datetime import timedelta
 from random import Random
 
-from deploy.embedded.member_list import invented_identifier
+from deploy.demo.member_list import invented_identifier
 from tests.e2e.pages.visitor import Visitor
 from tests.support.convention import an_import
 

@@ -6,8 +6,8 @@ import zlib
 import pytest
 from playwright.async_api import expect
 
-from deploy.embedded.caller import Caller
-from deploy.embedded.member_list import invented_member_list
+from deploy.demo.caller import Caller
+from deploy.demo.member_list import invented_member_list
 from shared.kernel.actor import Role
 from tests.e2e.pages.members import issue_a_certificate, name_of
 from tests.e2e.pages.proofs import sign_checkpoint

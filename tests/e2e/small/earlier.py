@@ -9,8 +9,8 @@ from zipfile import ZipFile
 
 import httpx
 
-from deploy.embedded.caller import Caller
-from deploy.embedded.member_list import invented_member_list
+from deploy.demo.caller import Caller
+from deploy.demo.member_list import invented_member_list
 from deploy.issuer import DevelopmentIssuer
 from deploy.small import settings
 from shared.kernel.actor import Role

@@ -10,7 +10,7 @@ from contextlib import asynccontextmanager
 import httpx
 from pyotp import TOTP
 
-from deploy.embedded.caller import Caller
+from deploy.demo.caller import Caller
 from services.portal.sign_in import TOKEN
 from tests.architecture.source_code import ROOT
 from tests.e2e.small.published import Published

@@ -9,8 +9,8 @@ from shlex import quote
 import pytest
 from pyotp import TOTP
 
-from deploy.embedded.caller import Caller, if_match
-from deploy.embedded.member_list import invented_member_list
+from deploy.demo.caller import Caller, if_match
+from deploy.demo.member_list import invented_member_list
 from tests.architecture.source_code import ROOT
 from tests.e2e.small.earlier import CSV, backup_of_release, through_another_deployment
 from tests.e2e.small.office import (

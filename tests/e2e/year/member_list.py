@@ -5,7 +5,7 @@ from random import Random
 
 from openpyxl import Workbook
 
-from deploy.embedded.member_list import invented_identifier
+from deploy.demo.member_list import invented_identifier
 
 PLACES, WORDS = "云川 江北 临湖 东山 南港", "远航 星河 嘉禾 海通 青松 明德 天工 百川 长风 恒信"
 TRADES = "网络科技有限公司 数据服务有限公司"

@@ -13,7 +13,7 @@ from holidays import country_holidays
 from openpyxl import load_workbook
 from playwright.async_api import Browser, Locator, expect
 
-from deploy.embedded.caller import Caller
+from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
 from tests.e2e.pages.visitor import Visitor, visiting
 from tests.support.browser import chromium

@@ -12,7 +12,7 @@ from typing import Any
 import httpx
 from sqlalchemy import text
 
-from deploy.embedded.caller import Caller, path_of
+from deploy.demo.caller import Caller, path_of
 from shared.contracts.base import RegisterChange
 from shared.contracts.membership import MemberAcceded, MemberEnded, RollCertified
 from shared.db.work import Work

@@ -11,8 +11,8 @@ from typer.testing import CliRunner, Result
 
 from deploy.cli import app
 from deploy.declared import services
+from deploy.demo.member_list import invented_member_list
 from deploy.docker.databases import migrate
-from deploy.embedded.member_list import invented_member_list
 from deploy.issuer import DevelopmentIssuer
 from services.notifications.sealing import Keyring
 from services.notifications.settings import NotificationsSettings

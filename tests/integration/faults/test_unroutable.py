@@ -11,7 +11,7 @@ from shared.contracts.membership import BulletinPublished
 from shared.contracts.notifications import NotificationsReplayRequested
 from shared.db.event_tables import outgoing_events
 from shared.db.work import Database, Work
-from shared.http.metrics import Metrics
+from shared.http.server.metrics import Metrics
 from shared.messaging import relay as relaying
 from shared.messaging.handler import Reactions, each
 from shared.messaging.rabbit import EVENTS_EXCHANGE, RabbitBus, queue_name

@@ -9,9 +9,9 @@ import httpx
 import pytest
 import pytest_asyncio
 
-from deploy.embedded.caller import path_of
+from deploy.demo.caller import path_of
 from shared.http import bodies
-from shared.http.middleware import HEADER_BYTES, HEADER_FIELDS
+from shared.http.server.middleware import HEADER_BYTES, HEADER_FIELDS
 from tests.integration.http.canary import CANARY, assert_problem
 from tests.integration.http.sockets import Listening, as_bytes, listening, read_answer
 from tests.support.eventually import eventually

@@ -9,7 +9,7 @@ from typing import Any
 import httpx
 import pytest
 
-from deploy.embedded.caller import if_match, path_of
+from deploy.demo.caller import if_match, path_of
 from shared.http.problems import MEDIA_TYPE
 from tests.integration.http.canary import CANARY, assert_problem
 from tests.support.world import Who, World, a_circular, a_mandate

@@ -7,9 +7,9 @@ from dataclasses import replace
 import httpx
 import pytest
 
-from shared.http import framing
+from shared.http.server import framing
+from tests.integration.deploy.gateway.test_cache import gateway
 from tests.integration.http.sockets import as_bytes, listening, read_answer
-from tests.integration.http.test_gateway_cache import gateway
 from tests.support.suite import SUITE
 from tests.support.world import Who, World
 

@@ -5,7 +5,7 @@ from collections.abc import Mapping
 import httpx
 import pytest
 
-from tests.integration.deploy.test_gateway import running_hub
+from tests.integration.deploy.gateway.test_hub import running_hub
 from tests.integration.http.sockets import listening
 from tests.support.requests import READS, REQUESTS
 from tests.support.world import World

@@ -15,9 +15,9 @@ from sqlalchemy import text
 
 from shared import tracing
 from shared.db.work import Database
-from shared.http.metrics import Metrics
+from shared.http.server.metrics import Metrics
 from tests.architecture.source_code import ROOT
-from tests.integration.deploy.test_gateway import running_hub
+from tests.integration.deploy.gateway.test_hub import running_hub
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.receiving import Reply, receiving
 from tests.support.requests import REQUESTS

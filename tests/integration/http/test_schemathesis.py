@@ -24,9 +24,9 @@ LEFT_OUT = {
     "positive_data_acceptance": "a request that fits the schema may still break a rule",
     "missing_required_header": "the other HTTP tests cover required headers",
     "unsupported_method": "sends additional requests; the other HTTP tests cover this",
-    "ignored_auth": "sends additional requests; test_authority covers this",
-    "object_level_authorization": "test_authority covers this",
-    "ensure_resource_availability": "test_authority covers this",
+    "ignored_auth": "sends additional requests; test_permissions covers this",
+    "object_level_authorization": "test_permissions covers this",
+    "ensure_resource_availability": "test_permissions covers this",
     "use_after_free": "each request uses a new resource; other tests cover deletion",
 }
 LEFT_OUT_OF = {

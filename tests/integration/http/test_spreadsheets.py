@@ -6,8 +6,8 @@ import io
 import openpyxl
 import pytest
 
+from shared.http.lists_as_sheets import MARK, RELEASED
 from shared.http.spreadsheet import CSV, XLSX
-from shared.http.tables import MARK, RELEASED
 from tests.released.surface import RELEASES
 from tests.support.requests import REQUESTS, Operation
 from tests.support.world import Who, World

@@ -11,7 +11,7 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from typer.testing import CliRunner
 
 from deploy.cli import app
-from deploy.log_proof import LOG, WITNESS, Damaged, Key, is_proof, key_of, root_of, run
+from deploy.tools.log_proof import LOG, WITNESS, Damaged, Key, is_proof, key_of, root_of, run
 from tests.unit.notifications.optional.test_public_log import ENTRIES, KNOWN
 
 KNOWN_PATHS = {

@@ -11,7 +11,7 @@ from services.portal.app import HERE
 from services.portal.pages import ALL_PAGES
 from services.portal.words import LANGUAGES
 from tests.support.pictures import OF_THE_MANUAL
-from tests.unit.portal.test_everyday_words import JARGON
+from tests.unit.portal.test_no_jargon import JARGON
 
 each_language = pytest.mark.parametrize("language", LANGUAGES)
 

@@ -2,24 +2,12 @@
 
 from typing import Any
 
-from sqlalchemy import Column, Table, Text, bindparam, select
+from sqlalchemy import bindparam, select
 
 from services.cases.optional.clearances.domain import Conduct
-from shared.db.base import IdText, Instant, new_metadata
+from services.cases.optional.clearances.tables import clearances
 from shared.db.work import Reading, Work
 from shared.kernel.errors import NotFound
-
-metadata = new_metadata()
-
-clearances = Table(
-    "clearances",
-    metadata,
-    Column("id", IdText, primary_key=True),
-    Column("member_id", IdText, nullable=False, index=True),
-    Column("original", Text, nullable=False),
-    Column("issued_at", Instant, nullable=False),
-    info={"only_changes": ()},
-)
 
 OF_UNIT = (
     select(clearances)

@@ -11,9 +11,9 @@ from pydantic import SecretStr
 from sqlalchemy import text
 from sqlalchemy.ext.asyncio import create_async_engine
 
-from deploy.embedded.binaries import installations
-from deploy.embedded.postgres import EmbeddedPostgres
 from deploy.oversight import open_report, public_half, seal_answer
+from deploy.postgres.binaries import installations
+from deploy.postgres.server import EmbeddedPostgres
 from services.cases.service import cases
 from services.cases.settings import CasesSettings
 from shared.db.migrations import upgrade

@@ -1,0 +1,323 @@
+"""Saves the databases of all services as of one instant, and restores them.
+
+The file is a zip archive. It has each table in PostgreSQL's binary COPY format, the revision of each database, and checks
+for the keys that the data need.
+"""
+
+import asyncio
+import hashlib
+import json
+import os
+import zlib
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import AsyncExitStack, contextmanager
+from errno import EEXIST
+from operator import methodcaller
+from pathlib import Path
+from typing import IO, Any
+from zipfile import ZIP_DEFLATED, BadZipFile, ZipFile
+
+import asyncpg
+import sqlalchemy as sa
+
+from deploy.backups.backup_file import REVISIONS, BackupFile
+from deploy.docker.databases import make_databases, migrate
+from deploy.keys import WEBHOOK_KEYS, checks_of, not_set, others_than, refuse_other_webhook_keys
+from shared.db.acts import BACKUPS, record_act
+from shared.db.work import Database
+from shared.kernel.actor import Actor, Role, Subject
+from shared.serve import IS_ADVANCED
+from shared.service import Service
+
+KEYS = "keys.json"
+AFTER_RESTORE = "after_restore"
+"""Tables can have SQL with this name in their ``info``."""
+LOCK_SECONDS = 30
+OPERATOR = Actor(Subject("gongyue", "backup"), frozenset({Role.OPERATOR}))
+
+_TABLES = """
+SELECT relname FROM pg_class
+WHERE relkind = 'r' AND relnamespace = 'public'::regnamespace AND relname <> 'alembic_version' ORDER BY relname
+"""
+_REVISION = "SELECT version_num FROM alembic_version"
+_MARK = "SELECT obj_description(to_regclass('alembic_version'))"
+_COUNTED = """
+SELECT quote_ident(relname), quote_ident(attname), pg_get_serial_sequence(quote_ident(relname), attname)
+FROM pg_attribute JOIN pg_class ON pg_class.oid = attrelid
+WHERE relkind = 'r' AND relnamespace = 'public'::regnamespace AND attnum > 0 AND NOT attisdropped
+  AND pg_get_serial_sequence(quote_ident(relname), attname) IS NOT NULL
+"""
+"""The columns that PostgreSQL numbers, with their sequences."""
+
+
+class NotRestored(SystemExit):
+    """A database was not restored. The message says why, and what to do."""
+
+
+class NotEmpty(NotRestored):
+    """The database already has tables."""
+
+    def __init__(self, service: str) -> None:
+        super().__init__(f"The database of {service} is not empty. Restore into new databases.")
+
+
+async def backup(file: Path, services: Sequence[Service]) -> bool:
+    """Save all databases to ``file``. Returns whether production would refuse them, because tests have advanced their clock.
+
+    The services can run meanwhile, and wait for a moment.
+
+    No event may be in a consumer's copy that its publisher has not published yet. So all snapshots are taken while no
+    service can publish an event.
+    """
+    with _new_file(file) as raw, ZipFile(raw, "w", ZIP_DEFLATED) as archive:
+        async with AsyncExitStack() as stack:
+            async with AsyncExitStack() as barrier:
+                for service in services:
+                    connection = await _connect(service, barrier)
+                    await barrier.enter_async_context(connection.transaction())
+                    await connection.execute(f"SET lock_timeout = '{LOCK_SECONDS}s'")
+                    await connection.execute("LOCK TABLE outgoing_events IN SHARE MODE")
+                copies, is_advanced = {}, False
+                for service in services:
+                    connection = await _connect(service, stack)
+                    await stack.enter_async_context(
+                        connection.transaction(isolation="repeatable_read", readonly=True)
+                    )
+                    copies[service.name] = (connection, await connection.fetchval(_REVISION))
+                    is_advanced |= await connection.fetchval(IS_ADVANCED.text)
+            for name, (connection, _) in copies.items():
+                for (table,) in await connection.fetch(_TABLES):
+                    with archive.open(f"{name}/{table}", "w", force_zip64=True) as rows:
+                        await connection.copy_from_table(table, output=rows, format="binary")
+        await _enter_act(services)
+        archive.writestr(KEYS, json.dumps(checks_of(services)))
+        archive.writestr(REVISIONS, json.dumps({name: r for name, (_, r) in copies.items()}))
+    return is_advanced
+
+
+async def _enter_act(services: Sequence[Service]) -> None:
+    """Record that somebody has a copy of everything. Its age is a metric of membership."""
+    for service in services:
+        if service.name == "membership":
+            url = service.settings.database_url.get_secret_value()
+            database = Database(url, zone=service.suite.organ_zone, pool_size=1)
+            try:
+                async with database.begin() as work:
+                    await record_act(work, OPERATOR, "backup", BACKUPS, None)
+            finally:
+                await database.close()
+
+
+def restore(
+    file: Path,
+    services: Sequence[Service],
+    administrator: str | None = None,
+    *,
+    other_keys: bool = False,
+) -> list[str]:
+    """Restore all databases from ``file`` and migrate them to the present revisions. Raises NotRestored.
+
+    With the URL of an ``administrator``, missing databases are created and the history is protected. Each database is either
+    filled or stays empty. After a failure, a repetition fills those that are still empty. ``other_keys``: the keys in the
+    settings need not be those of the backup. Returns the settings whose keys are still missing.
+
+    All events are published again, because the message broker has lost those that were on their way. Consumers ignore
+    the ones that they have.
+    """
+    with _opened(file) as archive:
+        revisions = _known_revisions(archive, services)
+        # A released format has no checks, but its webhook secrets show whether the keys open them.
+        checks = json.loads(archive.read(KEYS)) if KEYS in archive.namelist() else {}
+        if not other_keys:
+            _refuse_other_keys(checks, services)
+        if administrator is not None:
+            asyncio.run(make_databases(administrator, services))
+        mark = _mark_of(archive)
+        empty = asyncio.run(_empty(services, mark))
+        done = [service.name for service in services if service not in empty]
+        for service in reversed(empty):  # notifications first, because its rows show wrong keys
+
+            def fill(connection: sa.Connection, service: Service = service) -> None:
+                filled = _fill(connection, service.name, archive, mark)
+                for metadata in service.tables:
+                    for table in metadata.tables.values():
+                        if table.name in filled and AFTER_RESTORE in table.info:
+                            connection.exec_driver_sql(table.info[AFTER_RESTORE])
+                _refuse_advanced_clock(connection, service)
+                if not (other_keys or WEBHOOK_KEYS in checks):
+                    refuse_other_webhook_keys(connection, service)
+
+            try:
+                migrate(service, administrator, revisions[service.name], fill)
+            except Exception as fault:
+                raise NotRestored(
+                    f"The restoration of {service.name} failed, and its database is still empty: {reason(fault)}\n"
+                    f"Restored: {', '.join(done) or 'none'}. You can run the command again: it restores only what is missing."
+                ) from fault
+            done.append(service.name)
+    for service in services:
+        try:
+            migrate(service, administrator)
+        except Exception as fault:
+            raise NotRestored(
+                f"All databases are restored, but the migration of {service.name} failed: {reason(fault)}\n"
+                "Run `gongyue migrate`: it does only what is missing."
+            ) from fault
+    return not_set(checks, services)
+
+
+async def officers_of(membership: Service) -> list[str]:
+    """A line for each officer in office: name, account and roles."""
+    async with AsyncExitStack() as stack:
+        rows = await (await _connect(membership, stack)).fetch(
+            "SELECT * FROM officers WHERE cardinality(roles) > 0 OR only_case IS NOT NULL ORDER BY id"
+        )
+    return [
+        f"{row['name']} <{row['account']}>: {', '.join(row['roles'] or [row['only_case']])}"
+        for row in rows
+    ]
+
+
+def reason(fault: BaseException) -> str:
+    """The first line of a fault's message, or its name."""
+    return str(fault).partition("\n")[0] or type(fault).__name__
+
+
+def _fill(connection: sa.Connection, service: str, archive: ZipFile, mark: str) -> list[str]:
+    """Enter the rows of ``service`` in the tables of an empty database. Returns the names of the tables."""
+    names = {n.partition("/")[2] for n in archive.namelist() if n.startswith(f"{service}/")}
+    in_order = sa.inspect(connection).get_sorted_table_and_fkc_names()
+    tables = [table for table, _ in in_order if table in names]
+    if unknown := names.difference(tables):
+        raise ValueError(f"the file has tables of another release: {', '.join(sorted(unknown))}")
+    for table in reversed(tables):  # a migration may have entered rows
+        connection.exec_driver_sql(f'DELETE FROM "{table}"')  # noqa: S608 - a name from the catalogue
+    driver: Any = connection.connection.dbapi_connection
+    for table in tables:
+        with archive.open(f"{service}/{table}") as rows:
+            driver.run_async(methodcaller("copy_to_table", table, source=rows, format="binary"))
+    for table, column, sequence in connection.exec_driver_sql(_COUNTED).all():
+        # COPY leaves the sequence at 1, so later rows would come before the restored ones.
+        highest = f"SELECT max({column}) FROM {table}"  # noqa: S608 - quoted names
+        connection.exec_driver_sql(f"SELECT setval('{sequence}', ({highest}))")
+    connection.exec_driver_sql("UPDATE outgoing_events SET published_at = NULL")
+    connection.exec_driver_sql(f"COMMENT ON TABLE alembic_version IS '{mark}'")
+    return tables
+
+
+@contextmanager
+def _opened(file: Path) -> Iterator[ZipFile]:
+    """Open a backup and compare its checksums. Raises NotRestored."""
+    try:
+        archive = BackupFile(file)
+    except BadZipFile:
+        raise NotRestored(
+            f"{file} is incomplete, or no backup of Gongyue, or has several."
+        ) from None
+    with archive:
+        try:
+            damaged = archive.testzip()
+        except (BadZipFile, EOFError, zlib.error) as fault:
+            damaged = reason(fault)
+        except RuntimeError:  # also NotImplementedError
+            raise NotRestored(
+                f"{file} has a password, or an unusual compression. Unpack it, and pack it as a plain zip file."
+            ) from None
+        if damaged:
+            raise NotRestored(f"{file} is damaged: {damaged}. Use another backup.")
+        yield archive
+
+
+def needs_later_release(file: Path, services: Sequence[Service]) -> bool:
+    """Whether this release cannot restore the backup in ``file``, because a later one has migrated the databases."""
+    with BackupFile(file) as archive:
+        return not _are_known(json.loads(archive.read(REVISIONS)), services)
+
+
+def _are_known(revisions: Mapping[str, str], services: Sequence[Service]) -> bool:
+    return all(
+        any(service.migrations.glob(f"versions/{revisions.get(service.name)}_*.py"))
+        for service in services
+    )
+
+
+def _known_revisions(archive: ZipFile, services: Sequence[Service]) -> Mapping[str, str]:
+    revisions: dict[str, str] = json.loads(archive.read(REVISIONS))
+    if not _are_known(revisions, services):
+        raise NotRestored(
+            "This backup is from a newer release of Gongyue. Restore it with that release, or a later one."
+        )
+    return revisions
+
+
+def _refuse_other_keys(checks: Mapping[str, str], services: Sequence[Service]) -> None:
+    if others := others_than(checks, services):
+        raise NotRestored(
+            f"The backup was made with another value of {' and '.join(others)}, so nothing was restored. Use that value. If it"
+            " is lost or was replaced since, add --other-keys."
+        )
+
+
+def _refuse_advanced_clock(connection: sa.Connection, service: Service) -> None:
+    if service.suite.environment == "production" and connection.scalar(IS_ADVANCED):
+        raise ValueError(
+            "its association was used with GONGYUE_TEST_CLOCK, so all its deadlines are wrong in production"
+        )
+
+
+def _mark_of(archive: ZipFile) -> str:
+    """Identifies a backup, so that a repeated restoration knows which databases it has filled."""
+    content = [(entry.filename, entry.CRC) for entry in archive.infolist()]
+    return f"restored from backup {hashlib.sha256(repr(content).encode()).hexdigest()}"
+
+
+async def _empty(services: Sequence[Service], mark: str) -> list[Service]:
+    """The services whose databases are still empty. Raises NotEmpty if another one was not filled from this backup."""
+    empty = []
+    for service in services:
+        async with AsyncExitStack() as stack:
+            try:
+                connection = await _connect(service, stack)
+            except (OSError, asyncpg.PostgresError) as fault:
+                raise NotRestored(
+                    f"The database of {service.name} cannot be opened, and nothing has changed: {reason(fault)}"
+                ) from fault
+            if not await connection.fetch(_TABLES):
+                empty.append(service)
+            elif await connection.fetchval(_MARK) != mark:
+                raise NotEmpty(service.name)
+    if not empty:
+        raise NotEmpty(services[0].name)
+    return empty
+
+
+async def _connect(service: Service, stack: AsyncExitStack) -> asyncpg.Connection:
+    url = service.settings.database_url.get_secret_value().replace("+asyncpg", "", 1)
+    connection = await asyncpg.connect(url)
+    stack.push_async_callback(connection.close)
+    return connection
+
+
+@contextmanager
+def _new_file(file: Path) -> Iterator[IO[bytes]]:
+    """Create a file that only its owner can read. It gets its name when it is complete. Raises FileExistsError."""
+    draft = file.with_name(f"{file.name}.part")
+    _refuse_existing(file, "The file exists already")
+    _refuse_existing(
+        draft, "Another backup writes this file, or was killed. If none runs, delete it"
+    )
+    with os.fdopen(os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as raw:
+        try:
+            yield raw
+            raw.flush()
+            os.fsync(raw.fileno())
+            _refuse_existing(file, "The file exists already")
+            draft.rename(file)
+        except BaseException:
+            draft.unlink()
+            raise
+
+
+def _refuse_existing(file: Path, reason: str) -> None:
+    if file.exists():
+        raise FileExistsError(EEXIST, reason, str(file))

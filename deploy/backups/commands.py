@@ -1,0 +1,210 @@
+"""The commands `gongyue backup`, `gongyue restore` and `gongyue repeat-deletions`."""
+
+import asyncio
+import signal
+import sys
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+from rich.console import Console
+from rich.filesize import decimal
+
+from deploy.backups.backup_file import older_than
+from deploy.operate import Administrator
+
+if TYPE_CHECKING:
+    from deploy.backups.deletion_list import Deletion
+    from shared.service import Service
+
+commands = typer.Typer()
+console = Console(soft_wrap=True, highlight=False)
+
+
+Data = Annotated[
+    Path | None,
+    typer.Option(
+        help="The data folder of `gongyue up`, instead of the databases in the environment."
+    ),
+]
+
+
+@commands.command()
+def backup(
+    file: Annotated[Path, typer.Argument(help="The new file.")],
+    data: Data = None,
+    keep_days: Annotated[
+        int | None,
+        typer.Option(
+            min=1,
+            help="Then delete the backups in its folder that are so many days old. The last three stay.",
+        ),
+    ] = None,
+) -> None:
+    """Save the databases of all services as of one instant. Reads their URLs from the environment.
+
+    The services can run meanwhile. Deletions of personal data are added to deletions.jsonl beside the file.
+    """
+    from asyncpg import PostgresError
+
+    from deploy.backups import archive, deletions
+    from deploy.keys import keys_of
+
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # removes the unfinished file
+    try:
+        with _services(data) as services:
+            is_advanced = asyncio.run(archive.backup(file, services))
+            deleted = asyncio.run(deletions.made_in(services))
+            needs_later_release = archive.needs_later_release(file, services)
+            keys = [
+                k.setting if k.is_set else f"{k.setting} (not set here)" for k in keys_of(services)
+            ]
+    except (OSError, PostgresError) as fault:
+        sys.exit(f"There is no backup: {str(fault) or type(fault).__name__}")
+    console.print(
+        f"[green]✓[/] {file}, {decimal(file.stat().st_size)}. It contains confidential data."
+    )
+    _tidy_folder(file, deleted, keep_days)
+    if needs_later_release:
+        console.print(
+            "A later release has migrated these databases. Restore the file with that release, not with this one."
+        )
+    if is_advanced:
+        console.print("The test clock was advanced, so production refuses these data.")
+    if data is None:
+        console.print(
+            "Keep these keys in another place. The data need them, and the file has none:"
+        )
+        lines = keys
+    else:
+        from deploy.trial.suite import settings_for
+
+        console.print(f"Keep {data / 'keys'} in another place. A deployment needs these settings:")
+        lines = settings_for(data)
+    console.print("\n".join(f"  {line}" for line in lines), markup=False)
+
+
+def _tidy_folder(file: Path, deleted: Sequence[str], keep_days: int | None) -> None:
+    from deploy.backups import deletion_list
+
+    beside = file.with_name(deletion_list.LIST)
+    try:
+        deletion_list.add(beside, deleted)
+        for old in older_than(keep_days, file) if keep_days else ():
+            old.unlink()
+            console.print(f"Deleted: {old}", markup=False)
+        deletion_list.read(beside)
+    except ValueError as fault:
+        console.print(f"A restoration would stop, because {fault}.", markup=False)
+    except OSError as fault:
+        sys.exit(f"The list of deletions is not complete, or an old backup stays: {fault}")
+
+
+@commands.command()
+def restore(
+    file: Annotated[
+        Path, typer.Argument(help="A file from `gongyue backup`.", exists=True, dir_okay=False)
+    ],
+    administrator: Administrator = None,
+    data: Data = None,
+    other_keys: Annotated[
+        bool,
+        typer.Option("--other-keys", help="Restore although the keys are lost or were replaced."),
+    ] = False,
+) -> None:
+    """Restore a backup into empty databases, and migrate them. Use a RabbitMQ without messages.
+
+    Without the administrator's URL, the databases must exist. Run `gongyue migrate` with it afterwards, to protect the history.
+    The deletions in deletions.jsonl beside the file are repeated.
+    """
+    from deploy.backups import archive, deletion_list
+
+    beside = file.with_name(deletion_list.LIST)
+    listed = _read_list(beside)
+    with _services(data, is_new=True) as services:
+        unset = archive.restore(
+            file, services, None if data else administrator, other_keys=other_keys
+        )
+        kept = (service for service in services if service.name == "membership")
+        officers = [line for one in kept for line in asyncio.run(archive.officers_of(one))]
+        console.print("[green]✓[/] All databases are restored.")
+        if beside.exists():
+            _repeat(services, listed, beside)
+        else:
+            console.print(
+                f"No {deletion_list.LIST} lies beside the backup. If personal data were deleted since it was made,"
+                " find that list and run `gongyue repeat-deletions`."
+            )
+    if officers:
+        console.print(
+            "这些人是备份时的官员，此后离任的人也在其中。请在“官员”页面核对。\n"
+            "These are the officers of the backup, also those who have left since. Check them on the page “Officers”."
+        )
+        console.print("\n".join(officers), markup=False, emoji=False)
+    if unset:
+        console.print(
+            f"Set the keys from before the backup when you start the services: {', '.join(unset)}"
+        )
+
+
+@commands.command()
+def repeat_deletions(
+    file: Annotated[
+        Path,
+        typer.Argument(
+            help="deletions.jsonl, from beside the backups.", exists=True, dir_okay=False
+        ),
+    ],
+    data: Data = None,
+) -> None:
+    """Delete personal data again that came back with older databases. The services can run meanwhile."""
+    listed = _read_list(file)
+    with _services(data) as services:
+        _repeat(services, listed, file)
+
+
+def _read_list(file: Path) -> "list[Deletion]":
+    from deploy.backups import deletion_list
+
+    try:
+        return deletion_list.read(file)
+    except (OSError, ValueError) as fault:
+        sys.exit(f"Nothing was done: {fault}")
+
+
+def _repeat(services: "Sequence[Service]", listed: "Sequence[Deletion]", file: Path) -> None:
+    from deploy.backups import archive, deletions
+
+    try:
+        count = asyncio.run(deletions.repeat(services, listed))
+    except Exception as fault:
+        sys.exit(
+            f"The deletions were not repeated: {archive.reason(fault)}\n"
+            f"Before people use the suite, run: gongyue repeat-deletions {file}"
+        )
+    console.print(f"[green]✓[/] Deletions of personal data that were repeated: {count}")
+
+
+@contextmanager
+def _services(data: Path | None, *, is_new: bool = False) -> "Iterator[Sequence[Service]]":
+    """The services in the environment, or those of the suite in the folder ``data``."""
+    if data is None:
+        from deploy.declared import services
+        from shared.settings import reasons
+
+        try:
+            declared = services()
+        except ValueError as refusal:
+            sys.exit(f"Nothing was done: {'; '.join(reasons(refusal))}")
+        yield declared
+    else:
+        from deploy.postgres.data_folder import PostgresUnavailable
+        from deploy.trial.suite import stored
+
+        try:
+            with stored(data, is_new=is_new) as kept:
+                yield kept
+        except PostgresUnavailable as fault:
+            sys.exit(f"Nothing was done: {fault}")

@@ -1,0 +1,203 @@
+"""The second part of the demonstration: the members vote on two amendments of the convention."""
+
+import json
+from collections.abc import Awaitable, Callable, Mapping
+from typing import Any
+
+from rich.console import Console
+from rich.text import Text
+
+from deploy import verify
+from deploy.demo.caller import Caller, Unexpected
+from deploy.demo.published import published
+
+CHANGED = "art_27"
+INITIATIVE = {"key": "amendment.initiative", "value": {"numerator": 1, "denominator": 10}}
+ADOPTION = {"key": "amendment.adoption", "value": {"numerator": 3, "denominator": 4}}
+NOTICE_DAYS, VOTING_DAYS = 16, 31
+
+ForEach = Callable[[str, Callable[[str], Awaitable[None]]], Awaitable[None]]
+
+
+class Amending:
+    """Runs this part. One amendment is adopted, the other one is rejected.
+
+    ``representatives`` has one representative of each member, by member id. ``for_each(title, act)`` calls ``act`` for
+    all members and shows a progress bar. ``text`` is the published convention, None: the summary that comes with the
+    suite.
+    """
+
+    def __init__(
+        self,
+        secretary: Caller,
+        other_secretary: Caller,
+        representatives: Mapping[str, Caller],
+        advance: Callable[[int], Awaitable[None]],
+        for_each: ForEach,
+        console: Console,
+        text: bytes | None,
+    ) -> None:
+        self._secretary = secretary
+        self._other_secretary = other_secretary
+        self._representatives = representatives
+        self._advance = advance
+        self._for_each = for_each
+        self._console = console
+        self._text = text
+
+    async def play(self) -> None:
+        """Run all steps. Raises Unexpected if the suite responds unexpectedly."""
+        await self.import_the_convention()
+        await self.adopt_another_majority()
+        await self.fail_by_one_vote()
+
+    def _tell(self, line: str) -> None:
+        self._console.print(f"[green]✓[/] {line}")
+
+    async def import_the_convention(self) -> None:
+        """Import the published text as version 1."""
+        body = published(await self._secretary.get("/v1/convention"))
+        if self._text is not None:
+            body["text"] = self._text.decode()
+        imported = await self._secretary.post("/v1/convention/imports", body, expect=201)
+        self._tell(
+            f"Imported the convention's text: {imported['chapters']} chapters, {imported['articles']} "
+            f"articles; without English translation: {', '.join(imported['not_translated']) or 'none'}"
+        )
+
+    async def adopt_another_majority(self) -> None:
+        """Raise the majority for amendments to three quarters, with exactly as much support and as many votes as needed."""
+        proposal = await self._gather_support(
+            {
+                "base_version": 1,
+                "changes": [
+                    {
+                        "kind": "replace",
+                        "id": CHANGED,
+                        "texts": _three_quarters(await self._article_27()),
+                    }
+                ],
+                "rule_changes": [INITIATIVE, ADOPTION],
+                "title": {"zh": "修改第二十七条", "en": "To change Art. 27"},
+                "reasons": {"zh": "修改公约应有更广泛的同意。"},
+            }
+        )
+        decided = await self._ballot(proposal, short_by=0)
+        tally = decided["tally"]
+        self._tell(
+            f"The members adopted the amendment: {tally['consenting']} of {tally['units']} voted in "
+            f"favour, exactly the two thirds that Art. 27 requires"
+        )
+        await self._recount(decided)
+        promulgated = await self._secretary.post(f"/v1/proposals/{proposal['id']}/promulgation", {})
+        version = promulgated["convention_version"]
+        self._tell(f"Version {version} of the convention was promulgated. The changes in Art. 27:")
+        for language in ("zh", "en"):
+            await self._print_redline(version, language)
+
+    async def fail_by_one_vote(self) -> None:
+        """Hold a second ballot, under the new majority. It fails by one vote."""
+        article = await self._article_27()
+        proposal = await self._other_secretary.post(
+            "/v1/proposals",
+            {
+                "base_version": 2,
+                "changes": [
+                    {"kind": "replace", "id": CHANGED, "texts": _with_new_sentence(article)}
+                ],
+                "rule_changes": [INITIATIVE, ADOPTION],
+                "title": {"zh": "再次修改第二十七条", "en": "To change Art. 27 once more"},
+                "reasons": {"zh": "表述更明确。"},
+            },
+            expect=201,
+        )
+        decided = await self._ballot(proposal, short_by=1)
+        tally = decided["tally"]
+        if decided["status"] != "rejected" or tally["needed"] - tally["consenting"] != 1:
+            raise Unexpected(f"a ballot that lacked one vote ended with {decided}")
+        self._tell(
+            f"A second amendment failed by one vote: {tally['consenting']} of {tally['units']} voted in "
+            f"favour, and the new rule requires {tally['needed']}"
+        )
+
+    async def _article_27(self) -> dict[str, str]:
+        article = await self._secretary.get("/v1/convention/articles/27")
+        texts: dict[str, str] = article["provisions"][0]["texts"]
+        return texts
+
+    async def _gather_support(self, draft: Mapping[str, Any]) -> Any:
+        units = iter(self._representatives.values())
+        proposal = await next(units).post("/v1/proposals", draft, expect=201)
+        path, needed = f"/v1/proposals/{proposal['id']}", proposal["needed"]
+        for _ in range(needed["needed"] - 1):
+            if proposal["status"] != "gathering":
+                raise Unexpected("a ballot was called before the proposal had enough support")
+            proposal = await next(units).put(f"{path}/supports")
+        if proposal["status"] != "notice":
+            raise Unexpected("no ballot was called for a proposal with enough support")
+        self._tell(
+            f"Members proposed to amend Art. 27. The required tenth of them supports it "
+            f"({proposal['supporters']} of {needed['of']}), so a ballot was called"
+        )
+        return proposal
+
+    async def _ballot(self, proposal: Mapping[str, Any], *, short_by: int) -> Any:
+        """Hold a ballot that is ``short_by`` votes below the required majority. Returns the decided proposal."""
+        path = f"/v1/proposals/{proposal['id']}"
+        await self._advance(NOTICE_DAYS)
+        opened = await self._secretary.get(path)
+        if opened["status"] != "open":
+            raise Unexpected(f"a ballot did not open; its status is {opened['status']}")
+        agreeing = set(list(self._representatives)[: opened["needed"]["needed"] - short_by])
+
+        async def vote(member_id: str) -> None:
+            choice = "for" if member_id in agreeing else "against"
+            await self._representatives[member_id].put(f"{path}/vote", {"choice": choice})
+
+        await self._for_each("Members vote", vote)
+        await self._advance(VOTING_DAYS)
+        return await self._secretary.get(path)
+
+    async def _recount(self, decided: Mapping[str, Any]) -> None:
+        """Recount the public record with the independent program ``deploy/verify.py``."""
+        record = await self._secretary.get(f"/v1/proposals/{decided['id']}/record")
+        content = json.dumps(record, ensure_ascii=False).encode()
+        holds, lines = verify.run(content, seal=decided["seal"])
+        if not holds:
+            raise Unexpected("\n".join(lines))
+        self._tell(
+            f"An independent program recounted the ballot from its public record. {lines[-1]}"
+        )
+
+    async def _print_redline(self, version: int, language: str) -> None:
+        redline = await self._secretary.get(
+            "/v1/convention/redline", params={"from": version - 1, "to": version}
+        )
+        (changed,) = redline["provisions"]
+        line = Text("  ")
+        for run in changed[language]:
+            if run["old"] == run["new"]:
+                line.append(run["new"])
+            else:
+                line.append(f"[-{run['old']}-]" if run["old"] else "", style="red strike")
+                line.append(f"{{+{run['new']}+}}" if run["new"] else "", style="green bold")
+        self._console.print(line)
+
+
+def _three_quarters(texts: Mapping[str, str]) -> dict[str, str]:
+    changed = {
+        "zh": texts["zh"].replace("三分之二", "四分之三"),
+        "en": (texts["en"] or "")
+        .replace("two thirds", "three quarters")
+        .replace("two-thirds", "three-quarters"),
+    }
+    if changed["zh"] == texts["zh"]:
+        changed["zh"] += "（四分之三以上）"
+    return changed
+
+
+def _with_new_sentence(texts: Mapping[str, str]) -> dict[str, str]:
+    return {
+        "zh": texts["zh"] + "修改自公布之日起施行。",
+        "en": texts["en"] + " It takes effect when it is published.",
+    }

@@ -1,0 +1,137 @@
+"""An association at work on its cases. The demonstration and the tests share it."""
+
+from collections.abc import Awaitable, Callable, Sequence
+from typing import Any
+
+import httpx
+
+from deploy.demo.caller import Caller
+from deploy.issuer import DevelopmentIssuer
+from shared.kernel.actor import Role
+
+Matter = dict[str, Any]
+
+TEXT = "对方未经许可使用我单位的数据。Another unit used our data without permission."
+NO_CONFLICT = {"no_conflict": True}
+CONDUCT = {
+    "provision": "art_13",
+    "facts": "未经许可使用其他单位的数据。Another unit's data were used without permission.",
+    "from_on": "2026-01-01",
+    "to_on": "2199-12-31",
+}
+RESPONSE_DAYS, HEARING_DAYS = 16, 15
+
+
+def finding(allegation: int, **but: bool) -> dict[str, Any]:
+    """A finding in which all three conditions of Art. 23 are true. ``but`` replaces some of them."""
+    conditions = {"breach": True, "adverse": True, "verified": True, **but}
+    return {"allegation": allegation, "reasons": "证据确凿。It is proved.", **conditions}
+
+
+class Association:
+    """The people of an association. ``units`` has the ids of its members, whose representatives are called ``dev:<id>``.
+
+    ``advance(days)`` advances the test clock. ``staff``: what the names of the organ's people end with.
+    """
+
+    def __init__(
+        self,
+        http: httpx.AsyncClient,
+        issuer: DevelopmentIssuer,
+        units: Sequence[str],
+        advance: Callable[[int], Awaitable[object]],
+        staff: str = "",
+    ) -> None:
+        self.units = units
+        self._http = http
+        self._issuer = issuer
+        self._advance = advance
+        self._staff = staff
+
+    def as_(self, sub: str, *roles: Role, member: str | None = None) -> Caller:
+        """A caller with a token for ``sub``."""
+        return Caller(self._http, self._issuer.token(sub=sub, roles=roles), member)
+
+    def unit(self, place: int) -> Caller:
+        """The representative of the unit at ``place``."""
+        unit = self.units[place]
+        return self.as_(f"dev:{unit}", member=unit)
+
+    def officer(self, number: int = 1) -> Caller:
+        """A case officer."""
+        return self.as_(f"officer-{number}{self._staff}", Role.CASE_OFFICER)
+
+    def mediator(self, number: int = 1) -> Caller:
+        """A mediator."""
+        return self.as_(f"mediator-{number}{self._staff}", Role.MEDIATOR)
+
+    def holder(self, role: Role) -> Caller:
+        """A caller with ``role``."""
+        return self.as_(f"{role.value}{self._staff}", role)
+
+    async def days(self, days: int) -> None:
+        """Advance the test clock."""
+        await self._advance(days)
+
+    async def dispute(self, *places: int) -> Matter:
+        """File a dispute between the units at ``places``. The first one files it."""
+        filer, *others = places
+        body = {"parties": [self.units[place] for place in others], "text": TEXT}
+        filed: Matter = await self.unit(filer).post("/v1/disputes", body, expect=201)
+        return filed
+
+    async def report(self, reporter: int, respondent: int, text: str = TEXT) -> Matter:
+        """File a report by one unit about another."""
+        allegation = {
+            "citation": "英文版第十三条 Art. 13 of the English text",
+            "facts": text,
+            "from_on": "2026-01-01",
+            "to_on": "2026-02-01",
+        }
+        body = {"respondent": self.units[respondent], "allegations": [allegation], "text": text}
+        filed: Matter = await self.unit(reporter).post("/v1/reports", body, expect=201)
+        return filed
+
+    async def case(self, respondent: int, **but: Any) -> Matter:
+        """Open a case without a report, as officer 3. ``but`` replaces fields of the request."""
+        opening = {
+            "respondent": self.units[respondent],
+            "text": "抽查发现。An inspection found it.",
+            "allegations": [CONDUCT],
+            **but,
+        }
+        opened: Matter = await self.officer(3).post("/v1/violation-cases", opening, expect=201)
+        return opened
+
+    async def take(self, officer: int, case: Matter, capacity: str) -> None:
+        """Assign a case to an officer in the given capacity."""
+        await self.officer(officer).act(case, "assignment", {"capacity": capacity, **NO_CONFLICT})
+
+    async def investigated(
+        self,
+        case: Matter,
+        *findings: dict[str, Any],
+        officer: int = 1,
+        intended: str | None = None,
+    ) -> Matter:
+        """Investigate a case up to the hearing. The respondent does not respond."""
+        await self.take(officer, case, "investigator")
+        asked = {"text": "请陈述意见。Please answer."}
+        await self.officer(officer).act(case, "service", asked)
+        await self.days(RESPONSE_DAYS)
+        body = {
+            "text": "调查结束。Complete.",
+            "findings": list(findings) or [finding(1)],
+            "intended": intended,
+        }
+        found: Matter = await self.officer(officer).act(case, "findings", body)
+        return found
+
+    async def decided(self, case: Matter, measure: str | None) -> Matter:
+        """Investigate a case, wait for the end of the hearing term, and decide it as officer 2."""
+        await self.investigated(case, intended=measure)
+        await self.days(HEARING_DAYS)
+        await self.take(2, case, "decider")
+        body = {"text": "依第二十三条。By Art. 23.", "measure": measure}
+        decision: Matter = await self.officer(2).act(case, "decision", body)
+        return decision

@@ -1,0 +1,140 @@
+"""The third part of the demonstration: a dispute, two violation cases, and a complaint about the organ itself."""
+
+from collections.abc import Awaitable, Callable
+from pathlib import Path
+
+from rich.console import Console
+
+from deploy.demo.association import CONDUCT, NO_CONFLICT, Association
+from deploy.demo.caller import Caller, Unexpected, path_of
+from deploy.oversight import open_report, read_key
+from shared.kernel.actor import Role
+
+Until = Callable[[Callable[[], Awaitable[bool]], str], Awaitable[None]]
+
+NOTICE_DAYS = 16
+
+
+class Enforcing:
+    """Runs this part.
+
+    ``people``: the association, with four members. ``until(condition, error)`` waits for the condition, as other services act
+    a little later. ``authority_key`` is the file with the supervising authority's private key, if available.
+    """
+
+    def __init__(
+        self,
+        people: Association,
+        public: Caller,
+        until: Until,
+        console: Console,
+        authority_key: Path | None,
+    ) -> None:
+        self._people = people
+        self._public = public
+        self._until = until
+        self._console = console
+        self._authority_key = authority_key
+
+    async def play(self) -> None:
+        """Run all steps. Raises Unexpected if the suite responds otherwise."""
+        await self.settle_a_dispute()
+        await self.publish_an_internal_circular()
+        await self.cancel_a_membership_during_a_ballot()
+        await self.complain_about_the_organ()
+
+    def _tell(self, line: str) -> None:
+        self._console.print(f"[green]✓[/] {line}")
+
+    async def settle_a_dispute(self) -> None:
+        """Two members settle their dispute with a mediator."""
+        parties, mediator = (self._people.unit(0), self._people.unit(1)), self._people.mediator()
+        dispute = await self._people.dispute(0, 1)
+        for party in parties:
+            await party.act(dispute, "mediation-consent")
+        await mediator.act(dispute, "assignment", NO_CONFLICT)
+        offer = {"text": "各担费用。Each bears its costs."}
+        number = (await mediator.act(dispute, "offer", offer))["version"]
+        for party in parties:
+            settled = await party.act(dispute, "acceptance", {"offer": number})
+        if settled["status"] != "settled":
+            raise Unexpected(
+                f"both parties accepted an offer, but the dispute is {settled['status']}"
+            )
+        self._tell(
+            "Two members settled a dispute with a mediator; the association's case officers cannot see it"
+        )
+
+    async def publish_an_internal_circular(self) -> None:
+        """Two members report a third. After its chance to respond, all members get the result as a circular."""
+        people, officer = self._people, self._people.officer(3)
+        reports = [await people.report(reporter, 2) for reporter in range(2)]
+        opening = {"text": "予以立案。Opened.", "allegations": [CONDUCT]}
+        opened = await officer.act(reports[0], "opening", opening)
+        joining = {"text": "并案处理。Joined.", "case_id": opened["case_id"]}
+        await officer.act(reports[1], "joining", joining)
+        case = await officer.get(f"/v1/violation-cases/{opened['case_id']}")
+        await people.decided(case, "circular")
+        result = {"text": {"zh": "经查，违反第十三条。", "en": "Article 13 was infringed."}}
+        await people.officer(2).act(case, "publication", result)
+
+        async def is_answered() -> bool:
+            answers = [await people.unit(n).get(path_of(reports[n])) for n in range(2)]
+            notices = await people.unit(3).get("/v1/inbox")
+            has_circular = any(n["number"] == "V-000001" for n in notices["items"])
+            return has_circular and {answer["status"] for answer in answers} == {"answered"}
+
+        await self._until(is_answered, "the members did not get the result of a case")
+        self._tell(
+            "Two members reported a violation by a third. It could respond, then the case was decided and "
+            "all members got the result (circular V-000001)"
+        )
+
+    async def cancel_a_membership_during_a_ballot(self) -> None:
+        """Decide a case with the cancellation of a membership, while a ballot is open."""
+        await self._open_a_ballot()
+        case = await self._people.case(3)
+        await self._people.decided(case, "cancellation")
+
+        async def has_effect() -> bool:
+            docket = await self._people.officer().get(f"{path_of(case)}/docket")
+            effects = [e["details"] for e in docket["items"] if e["action"] == "effect"]
+            return [effect["outcome"] for effect in effects] == ["ended"]
+
+        await self._until(has_effect, "the membership did not end after its cancellation")
+        shown = await self._public.get(f"/v1/members/{self._people.units[3]}")
+        if shown["status"] == "member":
+            raise Unexpected(
+                f"the membership was cancelled, but the register shows {shown['status']}"
+            )
+        self._tell(
+            "In another case a membership was cancelled; the public register does not show the reason"
+        )
+
+    async def _open_a_ballot(self) -> None:
+        secretary = self._people.as_("dev:secretary", Role.SECRETARY)
+        convention = await self._public.get("/v1/convention")
+        proposal = {
+            "base_version": convention["version"]["version"],
+            "changes": [{"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}],
+            "title": {"zh": "修改第五条", "en": "To change Art. 5"},
+            "reasons": {"zh": "更为清楚。"},
+        }
+        await secretary.post("/v1/proposals", proposal, expect=201)
+        await self._people.days(NOTICE_DAYS)
+
+    async def complain_about_the_organ(self) -> None:
+        """Report an officer to the supervising authority, which alone can decrypt the report."""
+        complaint = "办案人员收受礼品。An officer took gifts."
+        await self._public.post("/v1/oversight-reports", {"text": complaint}, expect=201)
+        authority = self._people.as_("dev:authority", Role.AUTHORITY)
+        reports = await authority.get("/v1/oversight-reports")
+        if self._authority_key is None:
+            self._tell("A complaint about an officer was encrypted for the supervising authority")
+            return
+        key = read_key(self._authority_key)
+        if [open_report(report, key)[0] for report in reports["items"]] != [complaint]:
+            raise Unexpected("the supervising authority could not decrypt a report")
+        self._tell(
+            "A complaint about an officer was encrypted; only the supervising authority can read it"
+        )

@@ -1,0 +1,243 @@
+"""The example association of ``gongyue up --demo``: a short past, and a present in which everybody has something to do."""
+
+import csv
+import io
+from collections.abc import Mapping
+from typing import Any
+
+from deploy.demo.amending import Amending
+from deploy.demo.association import NO_CONFLICT, Association
+from deploy.demo.caller import Caller, path_of
+from deploy.demo.enforcing import Enforcing
+from deploy.demo.meeting import invite
+from deploy.demo.member_list import invented_member_list
+from deploy.demo.story import Demo
+from shared.kernel.actor import Role
+
+MEMBERS = 60
+A, B, WITH_SYSTEM = 0, 1, 2
+"""Places in the register."""
+
+ASSOCIATION = {
+    "name_zh": "云川市互联网行业协会",
+    "name_en": "Yunchuan Internet Association",
+    "office_address": "云川市示例路1号",
+    "telephone": "0000-1234567",
+}
+"""There is no such city."""
+
+OFFICERS = {
+    "secretary": "林晓",
+    "secretary-2": "赵明远",
+    "registrar": "陈静",
+    "registrar-2": "周海",
+    "ballot_officer": "孙悦",
+    "case_officer": "吴建华",
+    "case_officer-2": "郑岚",
+    "mediator": "何平",
+    "operator": "马骏",
+}
+"""Invented names for the people of the bar."""
+
+NAMED = (
+    ("北京成员甲网络科技有限公司", "Member A Network Technology Co., Ltd."),
+    ("上海成员乙数据服务有限公司", "Member B Data Services Co., Ltd."),
+)
+DAYS_BEFORE_THE_CASE = 12
+"""With the 31 days of the case, the ballot has three days left. No other term ends before it."""
+
+CIRCULAR_TITLE = ("关于开展用户信息保护自查的通知", "Please review how you protect users' data")
+
+
+def example_members() -> bytes:
+    """The member list, whose first two units are called as in the bar of the pages."""
+    rows = list(csv.reader(io.StringIO(invented_member_list(MEMBERS).decode())))
+    for row, names in zip(rows[1:], NAMED, strict=False):
+        row[:2] = names
+    out = io.StringIO()
+    csv.writer(out).writerows(rows)
+    return out.getvalue().encode()
+
+
+class _PeopleOfTheBar(Association):
+    """An association whose officers are those that a visitor can be."""
+
+    def officer(self, number: int = 1) -> Caller:
+        return self.as_(_subject(Role.CASE_OFFICER, number), Role.CASE_OFFICER)
+
+    def mediator(self, number: int = 1) -> Caller:
+        return self.as_(_subject(Role.MEDIATOR, number), Role.MEDIATOR)
+
+
+def _subject(role: Role, number: int) -> str:
+    return f"dev:{role}" if number == 1 else f"dev:{role}-{number}"
+
+
+class Example(Demo):
+    """Fills a suite without members. Its member list must be ``example_members()``."""
+
+    async def begin(self) -> None:
+        """The past: members, one of them with its own system, an amendment, a settled dispute and a published case."""
+        with self._progress:
+            await self._secretary.put("/v1/association", ASSOCIATION)
+            for hint, name in OFFICERS.items():  # refused where people sign in by e-mail
+                officer = {"name": name, "account": f"dev:{hint}"}
+                await self._secretary.ask("POST", "/v1/officers", officer)
+            await self.import_members()
+            self._units = list(self._representatives)
+            self._people = _PeopleOfTheBar(self._http, self._issuer, self._units, self._advance)
+            await self._connect_a_system()
+            amending = Amending(
+                self._secretary,
+                self._as("dev:secretary-2", Role.SECRETARY),
+                self._representatives,
+                self._advance,
+                self._for_each,
+                self._console,
+                self._convention,
+            )
+            await amending.import_the_convention()
+            await amending.adopt_another_majority()
+            others = _PeopleOfTheBar(self._http, self._issuer, self._units[-4:], self._advance)
+            enforcing = Enforcing(
+                others, self._public, self._until, self._console, self._authority_key
+            )
+            await enforcing.settle_a_dispute()
+            await enforcing.publish_an_internal_circular()
+            await enforcing.complain_about_the_organ()
+
+    async def leave_work_to_do(self) -> dict[str, str]:
+        """The present. Returns the ids that the pages of an example need, by name.
+
+        Stop the members' systems first: the one that does not answer is the task of the operator.
+        """
+        with self._progress:
+            (past,) = (await self._public.get("/v1/proposals"))["items"]
+            proposal = await self._propose()
+            await self._advance(DAYS_BEFORE_THE_CASE)
+            await self._decide_a_case()
+            await self._vote_until_one_is_missing(proposal)
+            await self._mediate_up_to_an_offer()
+            await self._report_and_petition()
+            application = await self._apply_and_correct()
+            await invite(self._secretary, [self._representatives[u] for u in self._units[-6:]])
+            await self._send_a_circular()
+            await self._read_the_notices()
+        return {
+            "vote": proposal["id"],
+            "application": application["id"],
+            "recount": past["id"],
+            "member-a": self._units[A],
+            "member-b": self._units[B],
+        }
+
+    async def _connect_a_system(self) -> None:
+        await self._until(self._all_have_an_inbox, "a member has no inbox")
+        unit = self._units[WITH_SYSTEM]
+        endpoint = await self._representatives[unit].post(
+            "/v1/webhook-endpoints", {"target_url": self._systems.url(unit)}, expect=201
+        )
+        self._systems.trust(unit, endpoint["secret"])
+        self._endpoints[unit] = f"/v1/webhook-endpoints/{endpoint['id']}"
+        await self._until(self._all_are_active, "an endpoint was not verified")
+
+    async def _propose(self) -> Any:
+        article = (await self._public.get("/v1/convention/articles/8"))["provisions"][0]["texts"]
+        texts = {
+            "zh": article["zh"] + "用户信息泄露的，应在七十二小时内告知用户。",
+            "en": article["en"] + " Tell users within 72 hours if their data have leaked.",
+        }
+        draft = {
+            "base_version": 2,
+            "changes": [{"kind": "replace", "id": "art_8", "texts": texts}],
+            "title": {
+                "zh": "信息泄露须在72小时内告知用户",
+                "en": "Tell users of a data leak within 72 hours",
+            },
+            "reasons": {
+                "zh": "用户及时得知，才能更换密码、防范诈骗。",
+                "en": "Users who know in time can change their passwords and beware of fraud.",
+            },
+        }
+        return await self._secretary.post("/v1/proposals", draft, expect=201)
+
+    async def _decide_a_case(self) -> None:
+        case = await self._people.case(-5)
+        await self._people.decided(case, "circular")
+        self._tell("A second case was decided; its result is still to be published")
+
+    async def _vote_until_one_is_missing(self, proposal: Mapping[str, Any]) -> None:
+        """Member A and three others have not voted, and member B has voted against."""
+        path = path_of(proposal)
+        needed = (await self._secretary.get(path))["needed"]["needed"]
+        voters = self._units[B + 1 : -3]
+        choices = dict.fromkeys([self._units[B], *voters], "against")
+        choices |= dict.fromkeys(voters[: needed - 1], "for")
+        choices |= dict.fromkeys(voters[-2:], "abstain")
+
+        async def vote(unit: str) -> None:
+            if unit in choices:
+                await self._representatives[unit].put(f"{path}/vote", {"choice": choices[unit]})
+
+        await self._for_each("Members vote", vote)
+        self._tell(f"A ballot is open, and lacks one of the {needed} votes that it needs")
+
+    async def _read_the_notices(self) -> None:
+        """They would hide the tasks on the home page."""
+        people = self._people
+        officers = (self._secretary, self._registrar, people.officer(), people.mediator())
+        for reader in (people.unit(A), people.unit(B), *officers):
+            await reader.post("/v1/inbox/read")
+
+    async def _mediate_up_to_an_offer(self) -> None:
+        text = (
+            "成员乙未经许可抓取我方商品数据。Member B copies our product data without permission."
+        )
+        body = {"parties": [self._units[B]], "text": text}
+        dispute = await self._people.unit(A).post("/v1/disputes", body, expect=201)
+        for party in (A, B):
+            await self._people.unit(party).act(dispute, "mediation-consent")
+        await self._people.mediator().act(dispute, "assignment", NO_CONFLICT)
+        offer = "成员乙在30日内删除数据，成员甲不再索赔。Member B deletes the data within 30 days, and member A claims no damages."
+        await self._people.mediator().act(dispute, "offer", {"text": offer})
+        self._tell("A mediator has made an offer in a dispute between members A and B")
+
+    async def _report_and_petition(self) -> None:
+        await self._people.report(
+            3, 4, "其安装程序暗中捆绑其他软件。Their installer secretly adds other software."
+        )
+        petition = {
+            "title": "请统一备案接口 One interface for filings",
+            "text": "各省接口不一，重复开发。Each province has its own, so we build it many times.",
+        }
+        await self._people.unit(5).post("/v1/petitions", petition, expect=201)
+
+    async def _apply_and_correct(self) -> Any:
+        """Returns the application that waits for a decision. Another one waits for the applicant's signature."""
+        own = self._application("signing", 1)
+        own["legal_representative_subject"] = {"sub": "dev:applicant"}
+        approved = await self._as("dev:applicant").post("/v1/applications", own, expect=201)
+        await self._registrar.act(approved, "approval")
+        unit = await self._public.get(f"/v1/members/{self._units[6]}")
+        correction = {"member_since": "2002-03-26", "evidence": "入会登记表 Admission form 2002/31"}
+        await self._registrar.act(unit, "correction", correction)
+        self._tell("An application, a report, a petition and a correction wait for the officers")
+        return await self._apply("waiting", 2)
+
+    async def _send_a_circular(self) -> None:
+        """Half of the members acknowledge it. A and B are in the other half."""
+        circular = await self._circular(*CIRCULAR_TITLE, {"kind": "all"})
+        found = await self._secretary.get(f"/v1/notices?about_id={circular['id']}")
+        path = f"/v1/inbox/{found['items'][0]['id']}/acknowledgement"
+        half = set(self._units[-MEMBERS // 2 :])
+
+        async def acknowledge(unit: str) -> None:
+            if unit in half:
+                await self._representatives[unit].post(path)
+
+        async def has_failed() -> bool:
+            return bool((await self._secretary.get("/v1/receivers?failing=true"))["items"])
+
+        await self._for_each("Members acknowledge a circular", acknowledge)
+        await self._until(has_failed, "a system that was stopped does not fail")
+        self._tell("Half of the members have acknowledged a circular")

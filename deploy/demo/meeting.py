@@ -1,0 +1,28 @@
+"""The annual meeting of the example association: a circular with a reply slip."""
+
+from collections.abc import Sequence
+
+from deploy.demo.caller import Caller
+
+INVITATION = {
+    "category": "self_discipline",
+    "title": {"zh": "关于召开年会的通知", "en": "Invitation to the annual meeting"},
+    "body": {"zh": "年会定于下月举行，会期一天。", "en": "We meet next month, for one day."},
+    "audience": {"kind": "all"},
+    "reply_slip": "是否参加：参加/不参加\n用餐人数：数字\n盖章件：文件\n每人\n姓名\n住宿：单住/合住/不住",
+}
+REPLIES = (
+    [{"是否参加": "参加", "用餐人数": 2, "姓名": "王敏", "住宿": "单住"}, {"姓名": "李强"}],
+    [{"是否参加": "不参加"}],
+    [{"是否参加": "参加", "用餐人数": 1, "姓名": "张华", "住宿": "合住"}],
+)
+
+
+async def invite(secretary: Caller, replying: Sequence[Caller]) -> None:
+    """Issue the invitation. The representatives in ``replying`` fill in its slip."""
+    circular = await secretary.post("/v1/circulars", INVITATION, expect=201)
+    await secretary.act(circular, "issue")
+    (notice,) = (await secretary.get(f"/v1/notices?about_id={circular['id']}"))["items"]
+    for place, unit in enumerate(replying):
+        reply = {"answers": REPLIES[place % len(REPLIES)]}
+        await unit.ask("PUT", f"/v1/inbox/{notice['id']}/reply", reply, expect=200)

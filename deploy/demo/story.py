@@ -1,0 +1,395 @@
+"""The demonstration: uses a running suite over HTTP, as an association, its members and their systems would."""
+
+import asyncio
+from collections import Counter
+from collections.abc import Awaitable, Callable
+from datetime import date, timedelta
+from pathlib import Path
+from random import Random
+from typing import Any
+
+import httpx
+from rich.console import Console
+from rich.progress import BarColumn, Progress, TaskProgressColumn, TextColumn, TimeElapsedColumn
+
+from deploy.demo.amending import Amending
+from deploy.demo.association import Association
+from deploy.demo.caller import Caller, Unexpected
+from deploy.demo.enforcing import Enforcing
+from deploy.demo.member_list import invented_identifier, invented_member_list
+from deploy.demo.systems import MembersSystems
+from deploy.issuer import DevelopmentIssuer
+from shared.kernel.actor import Role
+
+INVENTED_MEMBERS = 300
+AT_ONCE = 8
+SYSTEMS = 5
+PATIENCE_SECONDS = 30
+SECTOR = "venue_operator"
+
+
+class Demo:
+    """One run of the demonstration. It needs a suite without members.
+
+    ``advance(days)`` advances the test clock. ``systems`` is a running server that receives the members' webhooks.
+    ``member_list`` is a CSV file to import, None: an invented list. ``messy`` is a CSV file with errors, which is only
+    checked. ``convention`` is the published text, None: the summary that comes with the suite. ``authority_key`` is the
+    supervising authority's private key; without it, the demonstration does not open the oversight report.
+    """
+
+    def __init__(
+        self,
+        http: httpx.AsyncClient,
+        issuer: DevelopmentIssuer,
+        advance: Callable[[int], Awaitable[None]],
+        systems: MembersSystems,
+        console: Console,
+        *,
+        member_list: bytes | None = None,
+        messy: bytes | None = None,
+        convention: bytes | None = None,
+        authority_key: Path | None = None,
+    ) -> None:
+        self._http = http
+        self._issuer = issuer
+        self._advance = advance
+        self._systems = systems
+        self._console = console
+        self._member_list = member_list or invented_member_list(INVENTED_MEMBERS)
+        self._messy = messy
+        self._convention = convention
+        self._authority_key = authority_key
+        self._registrar = self._as("dev:registrar", Role.REGISTRAR)
+        self._secretary = self._as("dev:secretary", Role.SECRETARY)
+        self._public = self._as("dev:reader")
+        self._representatives: dict[str, Caller] = {}
+        self._endpoints: dict[str, str] = {}
+        self._progress = Progress(
+            TextColumn("{task.description}"),
+            BarColumn(),
+            TaskProgressColumn(),
+            TimeElapsedColumn(),
+            console=console,
+            transient=True,
+        )
+
+    async def play(self) -> None:
+        """Run all steps. Raises Unexpected if the suite responds unexpectedly."""
+        with self._progress:
+            await self.import_members()
+            await self.three_companies_apply()
+            await self.members_come_and_go()
+            await self.publish_a_bulletin()
+            await self.members_connect_their_systems()
+            await self.send_circulars()
+            await self.count_every_inbox()
+            await self.check_webhooks()
+            await self.look_at_the_register()
+            await self.change_the_convention()
+            await self.enforce_the_convention()
+            await self.wait_for_webhooks()
+
+    def _as(self, sub: str, *roles: Role, member: str | None = None) -> Caller:
+        return Caller(self._http, self._issuer.token(sub=sub, roles=roles), member)
+
+    def _tell(self, line: str) -> None:
+        self._console.print(f"[green]✓[/] {line}")
+
+    async def import_members(self) -> None:
+        """Check a CSV file with errors, then import the association's existing member list."""
+        if self._messy is not None:
+            job = await self._import(self._messy, "Checking a spreadsheet", dry_run=True)
+            refused = await self._registrar.pages(f"/v1/imports/{job['id']}/rows?only_refused=true")
+            self._tell(
+                f"Checked a spreadsheet with errors, without importing it: {job['rows_accepted']} rows are "
+                f"valid, {len(refused)} are not (line {refused[0]['line']}: {refused[0]['problems'][0]})"
+            )
+        job = await self._import(self._member_list, "Importing the member list", dry_run=False)
+        self._tell(
+            f"Imported the association's {job['rows_accepted']} existing members from a list"
+        )
+        for member in await self._public.pages("/v1/members"):
+            subject = f"dev:{member['id']}"
+            self._representatives[member["id"]] = self._as(subject, member=member["id"])
+
+    async def _import(self, file: bytes, what: str, *, dry_run: bool) -> Any:
+        job = await self._registrar.post(
+            "/v1/imports",
+            expect=202,
+            content=file,
+            headers={"Content-Type": "text/csv"},
+            params={"dry_run": dry_run},
+        )
+        bar = self._progress.add_task(what, total=None)
+        while job["status"] in ("queued", "checking"):
+            await asyncio.sleep(0.05)
+            job = await self._registrar.get(f"/v1/imports/{job['id']}")
+            steps = job["rows_total"] and job["rows_total"] * (1 if dry_run else 2)
+            self._progress.update(
+                bar, total=steps, completed=job["rows_checked"] + job["rows_written"]
+            )
+        self._progress.remove_task(bar)
+        return job
+
+    async def three_companies_apply(self) -> None:
+        """The first accedes after it supplied a missing document, the second is refused, the third has yet to sign."""
+        returned = await self._apply("acceding", 1)
+        missing = {"missing": ["营业执照副本 · A copy of the business licence"]}
+        answer = await self._registrar.act(returned, "returning", missing)
+        again = self._application("acceding", 1)
+        again.pop("identifier")
+        await self._as("dev:applicant-1").act(returned, "resubmission", again)
+        await self._registrar.act(returned, "approval")
+        signed = await self._as("dev:legal-1").act(returned, "instrument")
+        newcomer = signed["member_id"]
+        self._representatives[newcomer] = self._as("dev:legal-1", member=newcomer)
+        self._tell(
+            f"A company applied for membership, sent a missing document "
+            f"(“{answer['missing'][0]}”) and became a member"
+        )
+
+        refused = await self._apply("refused", 2)
+        grounds = {"ground": "not_a_practitioner", "reasons": "经营范围不含互联网业务。"}
+        await self._registrar.act(refused, "refusal", grounds)
+        self._tell("A second application was refused: the company is not in the industry (Art. 28)")
+
+        waiting = await self._apply("waiting", 3)
+        state = await self._registrar.act(waiting, "approval")
+        self._tell(
+            f"A third application is {state['status']}; the company has yet to sign the convention "
+            f"(waiting for: {state['waiting_for']})"
+        )
+
+    def _application(self, name: str, number: int) -> dict[str, Any]:
+        return {
+            "identifier": invented_identifier(Random(f"{name} {number}")),
+            "particulars": {
+                "legal_name_zh": f"杭州示例{number}网络科技有限公司",
+                "legal_name_en": f"Hangzhou Example {number} Network Technology Co., Ltd.",
+                "sectors": [SECTOR],
+                "legal_representative": "周敏",
+                "contact_email": f"liaison@{name}.example",
+            },
+            "legal_representative_subject": {"sub": f"dev:legal-{number}"},
+            "accepts_rules": True,
+        }
+
+    async def _apply(self, name: str, number: int) -> Any:
+        applicant, application = (
+            self._as(f"dev:applicant-{number}"),
+            self._application(name, number),
+        )
+        return await applicant.post("/v1/applications", application, expect=201)
+
+    async def members_come_and_go(self) -> None:
+        """One member leaves. Another appoints a representative and removes it."""
+        leaving, delegating = list(self._representatives)[:2]
+        await self._representatives.pop(leaving).post(f"/v1/members/{leaving}/withdrawal", {})
+        self._tell("A member left by giving notice; this needs no approval (Art. 28)")
+        path = f"/v1/members/{delegating}/representatives"
+        representative = self._representatives[delegating]
+        machine = await representative.post(
+            path,
+            {
+                "kind": "machine",
+                "name": "office-system",
+                "subject": {"sub": "dev:office-system"},
+                "scopes": ["circulars"],
+            },
+            expect=201,
+        )
+        await representative.post(f"{path}/{machine['id']}/removal")
+        self._tell(
+            "A member gave its own software access as a representative, then removed it again"
+        )
+
+    async def members_connect_their_systems(self) -> None:
+        """Five members register webhook endpoints, and their systems answer the verification requests."""
+        await self._until(self._all_have_an_inbox, "a member has no inbox")
+        for member_id in list(self._representatives)[1 : 1 + SYSTEMS]:
+            endpoint = await self._representatives[member_id].post(
+                "/v1/webhook-endpoints", {"target_url": self._systems.url(member_id)}, expect=201
+            )
+            self._systems.trust(member_id, endpoint["secret"])
+            self._endpoints[member_id] = f"/v1/webhook-endpoints/{endpoint['id']}"
+        self._systems.out_of_order.add(next(iter(self._endpoints)))
+        await self._until(self._all_are_active, "an endpoint was not verified")
+        self._tell(f"{SYSTEMS} members connected their own systems, to receive events as webhooks")
+
+    async def _all_have_an_inbox(self) -> bool:
+        """The notifications service learns of new members from events, so their inboxes appear a little later."""
+        answers = [await who.ask("GET", "/v1/inbox") for who in self._representatives.values()]
+        return all(answer.is_success for answer in answers)
+
+    async def _all_are_active(self) -> bool:
+        endpoints = [
+            await self._representatives[member_id].get(path)
+            for member_id, path in self._endpoints.items()
+        ]
+        return all(endpoint["status"] == "active" for endpoint in endpoints)
+
+    async def check_webhooks(self) -> None:
+        """Every system has received all webhooks, and only the one that failed was sent again."""
+        await self._until(self._all_have_received, "a member's system did not receive all webhooks")
+        received = [webhook for system in self._endpoints for webhook in self._systems.told[system]]
+        (failed,) = (webhook for webhook in received if webhook.status == 500)
+        again = sum(webhook.webhook_id == failed.webhook_id for webhook in received) - 1
+        if again != 1 or len({w.webhook_id for w in received}) != len(received) - 1:
+            raise Unexpected("a system received a webhook twice without a failure")
+        self._tell(
+            f"The members' systems received {len(received)} signed webhooks; one failed at first (status 500) "
+            f"and was sent again with the same id"
+        )
+
+    async def _all_have_received(self) -> bool:
+        for system in self._endpoints:
+            log = self._systems.told[system]
+            accepted = {webhook.webhook_id for webhook in log if webhook.status == 204}
+            numbers = {webhook.data.get("number") for webhook in log}
+            if self._to_all["number"] not in numbers or {w.webhook_id for w in log} != accepted:
+                return False
+        return True
+
+    async def wait_for_webhooks(self) -> None:
+        """Wait until all webhooks have been delivered to the members' systems."""
+        await self._until(self._all_have_arrived, "a webhook did not arrive")
+        self._tell("Every webhook was delivered to the members' systems")
+
+    async def _all_have_arrived(self) -> bool:
+        logs = [
+            await self._representatives[member_id].pages(f"{path}/deliveries")
+            for member_id, path in self._endpoints.items()
+        ]
+        return all(delivery["status"] == "delivered" for log in logs for delivery in log)
+
+    async def _until(self, holds: Callable[[], Awaitable[bool]], broken: str) -> None:
+        try:
+            async with asyncio.timeout(PATIENCE_SECONDS):
+                while not await holds():  # noqa: ASYNC110 - polls the API
+                    await asyncio.sleep(0.1)
+        except TimeoutError:
+            raise Unexpected(broken) from None
+
+    async def publish_a_bulletin(self) -> None:
+        """Advance the clock by a month, after which the suite publishes a bulletin."""
+        bar = self._progress.add_task("Advancing the clock by a month", total=None)
+        await self._advance(32)
+        self._progress.remove_task(bar)
+        bulletin = (await self._public.get("/v1/bulletins"))["items"][0]
+        self._tell(
+            f"A month later, bulletin no. {bulletin['number']} was published. Members who joined: "
+            f"{bulletin['joined_count']}, who left: {bulletin['ceased_count']}"
+        )
+
+    async def send_circulars(self) -> None:
+        """Send one circular to all members and one to the members of a sector."""
+        self._to_all = await self._circular(
+            "关于开展自律检查的通知", "On a self-discipline review", {"kind": "all"}
+        )
+        self._to_sector = await self._circular(
+            "上网场所管理提示", "On venues", {"kind": "sector", "sector": SECTOR}
+        )
+        self._tell(
+            f"Circular {self._to_all['number']} was sent to all members, "
+            f"“{self._to_sector['title']['en']}” only to the sector “{SECTOR}”"
+        )
+
+    async def _circular(self, zh: str, en: str, audience: dict[str, str]) -> Any:
+        draft = await self._secretary.post(
+            "/v1/circulars",
+            {
+                "category": "self_discipline",
+                "title": {"zh": zh, "en": en},
+                "body": {"zh": "请阅知并确认收悉。", "en": "Please read and acknowledge."},
+                "audience": audience,
+                "acknowledgement_required": True,
+            },
+            expect=201,
+        )
+        return await self._secretary.act(draft, "issue")
+
+    async def _addressees(self, circular: Any) -> Any:
+        (notice,) = (await self._secretary.get(f"/v1/notices?about_id={circular['id']}"))["items"]
+        return await self._secretary.get(
+            f"/v1/notices/{notice['id']}/addressees?status=outstanding"
+        )
+
+    async def count_every_inbox(self) -> None:
+        """All members read their inboxes and most acknowledge. Compares the inboxes with the circulars' recipients."""
+        links = {self._to_all["url"], self._to_sector["url"]}
+        received: Counter[str] = Counter()
+
+        async def open_inbox(member_id: str) -> None:
+            representative = self._representatives[member_id]
+            inbox = await representative.pages("/v1/inbox")
+            own = Counter(notice["link"] for notice in inbox if notice["link"] in links)
+            if max(own.values(), default=0) > 1:
+                raise Unexpected("a member has the same notice twice")
+            received.update(own)
+            if int(member_id[-2:], 16) % 4:
+                first = next(n for n in inbox if n["link"] == self._to_all["url"])
+                await representative.post(f"/v1/inbox/{first['id']}/acknowledgement")
+
+        await self._for_each("Members read their inboxes", open_inbox)
+        outstanding, in_sector = [
+            await self._addressees(circular) for circular in (self._to_all, self._to_sector)
+        ]
+        expected = {
+            self._to_all["url"]: outstanding["addressed"],
+            self._to_sector["url"]: in_sector["addressed"],
+        }
+        if dict(received) != expected or outstanding["addressed"] != len(self._representatives):
+            raise Unexpected(f"the inboxes have {dict(received)}, expected {expected}")
+        self._tell(
+            f"Both circulars reached each recipient exactly once: {outstanding['addressed']} and "
+            f"{in_sector['addressed']} members have them in their inboxes"
+        )
+        self._tell(
+            f"{outstanding['acknowledged']} members acknowledged the first circular, "
+            f"{outstanding['outstanding']} did not, for example {outstanding['items'][0]['legal_name_zh']}"
+        )
+
+    async def _for_each(self, what: str, act: Callable[[str], Awaitable[None]]) -> None:
+        bar = self._progress.add_task(what, total=len(self._representatives))
+        waiting = iter(list(self._representatives))
+
+        async def work() -> None:
+            for member_id in waiting:
+                await act(member_id)
+                self._progress.advance(bar)
+
+        await asyncio.gather(*(work() for _ in range(AT_ONCE)))
+        self._progress.remove_task(bar)
+
+    async def look_at_the_register(self) -> None:
+        """Read the register of today and of a past day."""
+        today = await self._public.get("/v1/register")
+        past = date.fromisoformat(today["as_of"]).replace(day=1) - timedelta(days=3650)
+        then = await self._public.get(f"/v1/register?as_of={past}")
+        self._tell(
+            f"The public register has {today['members_count']} members today; "
+            f"on {past} it had {then['members_count']}"
+        )
+
+    async def change_the_convention(self) -> None:
+        """The members adopt one amendment of the convention and reject another."""
+        await Amending(
+            self._secretary,
+            self._as("dev:second-secretary", Role.SECRETARY),
+            self._representatives,
+            self._advance,
+            self._for_each,
+            self._console,
+            self._convention,
+        ).play()
+
+    async def enforce_the_convention(self) -> None:
+        """A dispute, two violation cases, and a complaint about the organ."""
+        units = list(self._representatives)[-5:-1]  # the last one has another representative
+        await Enforcing(
+            Association(self._http, self._issuer, units, self._advance),
+            self._public,
+            self._until,
+            self._console,
+            self._authority_key,
+        ).play()

@@ -1,1 +1,0 @@
-"""Infrastructure the suite can start for itself when none is provided."""

@@ -1,0 +1,1 @@
+"""Runs the suite for trials and tests, with embedded PostgreSQL, a test issuer and a test clock."""

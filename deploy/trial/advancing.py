@@ -1,0 +1,24 @@
+"""Advances the test clock of a suite that ``gongyue up`` runs, over HTTP."""
+
+from pathlib import Path
+
+import httpx
+
+from deploy.demo.caller import Caller
+from deploy.issuer import DevelopmentIssuer
+from shared.kernel.actor import Role
+from shared.settings import OWN_ISSUER
+
+PATIENCE_SECONDS = 600
+
+
+async def advance_embedded(days: int, data: Path) -> str:
+    """Advance the suite that ``gongyue up`` runs with the folder ``data``. Returns the new procedure time."""
+    issuer = DevelopmentIssuer(
+        data / "keys" / "issuer.json", issuer=OWN_ISSUER, environment="development"
+    )
+    url = (data / "url").read_text()
+    async with httpx.AsyncClient(base_url=url, timeout=PATIENCE_SECONDS, trust_env=False) as http:
+        operator = Caller(http, issuer.token(sub="dev:operator", roles=[Role.OPERATOR]))
+        answer = await operator.post("/v1/test-clock", {"days": days})
+    return str(answer["now"])

@@ -1,0 +1,96 @@
+"""Plays the demonstration (``gongyue demo``) or the example (``gongyue up --demo``) on an embedded suite."""
+
+from collections.abc import Awaitable, Callable
+from pathlib import Path
+
+import httpx
+from rich.console import Console
+
+from deploy.demo.caller import Caller
+from deploy.demo.example import Example, example_members
+from deploy.demo.story import Demo
+from deploy.demo.systems import MembersSystems
+from deploy.trial.suite import AUTHORITY_KEY, EmbeddedSuite
+from deploy.trial.tries import TRIES
+from shared.kernel.actor import TOKEN_ROLES, Role
+
+NO_EXAMPLE = (
+    "This folder has data of its own, which stay as they are. "
+    "For a new example: gongyue up --demo --data ANOTHER_FOLDER"
+)
+
+
+async def play(
+    suite: EmbeddedSuite,
+    systems: MembersSystems,
+    console: Console,
+    keys: Path,
+    *,
+    member_list: bytes | None,
+    messy: bytes | None = None,
+    convention: bytes | None = None,
+) -> None:
+    """Run all steps on a running suite. ``keys``: the folder with its keys. See ``Demo`` for the other arguments."""
+    async with suite.client() as http:
+        await Demo(
+            http,
+            suite.issuer,
+            _advancing(suite, http),
+            systems,
+            console,
+            member_list=member_list,
+            messy=messy,
+            convention=convention,
+            authority_key=keys / AUTHORITY_KEY,
+        ).play()
+
+
+async def fill_example(
+    suite: EmbeddedSuite, console: Console, keys: Path, convention: bytes | None = None
+) -> dict[str, str]:
+    """Fill a running suite without members with the example association. Returns ``suite.example``."""
+    async with suite.client() as http:
+        async with MembersSystems() as systems:
+            example = Example(
+                http,
+                suite.issuer,
+                _advancing(suite, http),
+                systems,
+                console,
+                member_list=example_members(),
+                convention=convention,
+                authority_key=keys / AUTHORITY_KEY,
+            )
+            await example.begin()
+        suite.example.update(await example.leave_work_to_do())
+    return suite.example
+
+
+def _advancing(suite: EmbeddedSuite, http: httpx.AsyncClient) -> Callable[[int], Awaitable[None]]:
+    operator = Caller(http, suite.issuer.token(sub="dev:operator", roles=[Role.OPERATOR]))
+
+    async def advance(days: int) -> None:
+        await operator.post("/v1/test-clock", {"days": days})
+
+    return advance
+
+
+async def hints_for_visitors(suite: EmbeddedSuite) -> str:
+    """What there is to look at, and who to look at it as."""
+    async with suite.client() as http:
+        members = (await Caller(http).get("/v1/members?limit=1"))["items"]
+    tries = [
+        f"Try this: {suite.url}/en/try/{name}   试一试：{suite.url}/zh/try/{name}"
+        for name in TRIES
+        if name in suite.example
+    ]
+    lines = [
+        *(tries or [NO_EXAMPLE]),
+        "The bar at the top of the pages lets you be a member, an officer or the public.",
+        "",
+        "The command gongyue is in .venv/bin. In a second terminal, first run: . .venv/bin/activate",
+        "Access tokens for the API, for the header Authorization: Bearer …",
+        *(f"gongyue token --sub dev:{one['id']}   # {one['legal_name_en']}" for one in members),
+        *(f"gongyue token --role {role}" for role in sorted(TOKEN_ROLES)),
+    ]
+    return "\n".join(lines)

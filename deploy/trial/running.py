@@ -1,0 +1,94 @@
+"""What ``gongyue up`` does: runs the suite of a data folder, which can be that of an example."""
+
+import asyncio
+import sys
+from collections.abc import Coroutine
+from pathlib import Path
+
+import uvloop
+from rich.console import Console
+
+from deploy.postgres.data_folder import PostgresUnavailable
+from deploy.postgres.server import EmbeddedPostgres
+from deploy.trial.example_folder import ExampleFolder, is_unused
+from deploy.trial.playing import fill_example, hints_for_visitors
+from deploy.trial.suite import AUTHORITY_KEY, SERVICES, EmbeddedSuite, prepare, serving
+from shared.serve import keep_what_exists
+from shared.settings import ending_if_refused
+
+RUNNING = "Gongyue is running · stop with Ctrl-C"
+RESTART_SECONDS = 2
+
+
+def run(
+    data: Path,
+    port: int,
+    console: Console,
+    *,
+    is_demo: bool,
+    is_fresh: bool,
+    convention: bytes | None,
+) -> None:
+    """Serve until Ctrl-C. ``is_fresh``: delete the example in ``data`` first. ``convention``: the text for a new example."""
+    postgres = EmbeddedPostgres(data.absolute() / "postgres")
+    try:
+        postgres.start()
+    except PostgresUnavailable as refusal:
+        sys.exit(f"gongyue does not start: {refusal}")
+    with postgres:
+        folder = ExampleFolder(data)
+        if folder.is_marked and not is_demo:  # real data may be entered from now on
+            folder.unmark()
+            console.print(
+                f"The example in {data} counts as real data from now on: its clock runs on, and --fresh does not delete it."
+            )
+        if folder.is_marked and (is_fresh or not folder.ids):  # or its filling was interrupted
+            folder.mark({})
+            postgres.drop_databases(SERVICES)
+        with ending_if_refused():
+            suite = prepare(postgres, port=port, keys=data / "keys", is_demo=is_demo)
+        if is_demo and not folder.is_marked and asyncio.run(is_unused(suite.services)):
+            folder.mark({})
+        if is_fresh and not folder.is_marked:
+            sys.exit(
+                f"Nothing was deleted: {data} may have real data. For a new example, move it away or use --data ANOTHER_FOLDER."
+            )
+        if not suite.url.endswith(f":{port}"):
+            console.print(f"Port {port} is taken by another program, so a free one is used.")
+        (data / "url").write_text(suite.url)
+
+        async def serve() -> None:
+            if folder.ids:
+                await folder.resume_clock(suite.services)
+                suite.example.update(folder.ids)
+            async with serving(suite) as server:
+                if folder.is_marked and not folder.ids:
+                    console.print("Preparing an example association. This takes up to a minute.")
+                    folder.mark(await fill_example(suite, console, data / "keys", convention))
+                await _announce(suite, data, console, is_demo=is_demo)
+                while not server.done():
+                    await asyncio.to_thread(folder.note_the_time)
+                    await asyncio.to_thread(postgres.start)  # does nothing while it runs
+                    await asyncio.wait([server], timeout=RESTART_SECONDS)
+
+        _until_stopped(serve(), console)
+
+
+async def _announce(suite: EmbeddedSuite, data: Path, console: Console, *, is_demo: bool) -> None:
+    key = f"Key for reading oversight reports: {data / 'keys' / AUTHORITY_KEY}"
+    shown = await hints_for_visitors(suite) if is_demo else key
+    async with suite.client() as http:
+        await http.get("/zh/")  # the pages prepare their forms from then on
+    keep_what_exists()
+    console.print(f"[bold]{RUNNING}[/]\n{suite.url}\n{shown}", soft_wrap=True, highlight=False)
+
+
+def _until_stopped(serve: Coroutine[None, None, None], console: Console) -> None:
+    try:
+        uvloop.run(serve)
+    except KeyboardInterrupt:
+        console.print("Stopped.")
+    except PostgresUnavailable as fault:
+        sys.exit(f"gongyue ends: {fault}")
+    else:  # a service manager restarts a command that fails
+        sys.exit("gongyue ends: its web server has stopped")

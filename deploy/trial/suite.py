@@ -1,0 +1,238 @@
+"""The suite of trials and tests: what ``gongyue serve`` runs, with an embedded PostgreSQL, a test issuer and a test clock."""
+
+import asyncio
+import secrets
+import socket
+from collections.abc import AsyncIterator, Callable, Iterator, Sequence
+from contextlib import aclosing, asynccontextmanager, contextmanager
+from dataclasses import dataclass, field
+from pathlib import Path
+from shlex import quote
+from typing import Any
+
+import httpx
+from fastapi import FastAPI
+from pydantic import SecretStr
+
+from deploy.clock import TestClock, Timed
+from deploy.issuer import DevelopmentIssuer
+from deploy.oversight import make_key, public_half, read_key
+from deploy.postgres.data_folder import PostgresUnavailable
+from deploy.postgres.server import EmbeddedPostgres
+from deploy.trial.clock_route import clock_routes
+from deploy.trial.provider import PEOPLE, DemonstrationProvider
+from deploy.trial.tries import try_routes
+from deploy.whole.assembly import Trial, Whole
+from services.amendments.service import amendments
+from services.amendments.settings import AmendmentsSettings
+from services.cases.service import cases
+from services.cases.settings import CasesSettings
+from services.membership.service import membership
+from services.membership.settings import MembershipSettings
+from services.notifications.service import notifications
+from services.notifications.settings import NotificationsSettings
+from services.signin.signer import AUDIENCE, JWKS_PATH
+from shared.db.migrations import upgrade
+from shared.serve import server
+from shared.service import Service
+from shared.settings import OWN_ISSUER, SuiteSettings
+
+AUTHORITY_KEY, RECEIPT_KEY = "authority.pem", "receipt_key"
+WEBHOOK_KEY, LOG_KEY = "webhook_key", "log_key"
+LOG_SECONDS = 60
+SERVICES = ("membership", "cases", "amendments", "notifications")
+
+
+@dataclass(frozen=True, slots=True)
+class EmbeddedSuite:
+    """A suite that is ready to start: services with migrated databases, the issuer, and the listening socket.
+
+    ``example``: the ids of the example association by name, from when it is complete. Empty in any other suite.
+    ``document_of``: the OpenAPI document of an app, from which the pages make their forms.
+    """
+
+    services: Sequence[Service]
+    issuer: DevelopmentIssuer
+    url: str
+    listener: socket.socket
+    example: dict[str, str] = field(default_factory=dict)
+    document_of: Callable[[FastAPI], dict[str, Any]] = lambda app: app.openapi()
+
+    def client(self) -> httpx.AsyncClient:
+        """An HTTP client for the running suite."""
+        return httpx.AsyncClient(base_url=self.url, timeout=60, trust_env=False)
+
+    def additions(self, whole: Whole) -> Trial:
+        """The test clock, and unless officers are named in the settings, people whom visitors pick."""
+        clock = TestClock([Timed(app.state.service, app.state.database) for app in whole.apps])
+        people = () if self.services[0].suite.signs_in_by_mail else PEOPLE
+        example = self.example if people else {}
+        return Trial(
+            [
+                *clock_routes(clock, whole.tokens),
+                *try_routes(example, clock, whole.api, self.issuer),
+            ],
+            DemonstrationProvider(self.issuer, self.services[0].suite, whole.api, example),
+            people,
+            example,
+            self.document_of,
+        )
+
+
+def prepare(
+    postgres: EmbeddedPostgres, *, port: int, keys: Path | None, is_demo: bool = False
+) -> EmbeddedSuite:
+    """Create and migrate the services' databases, and open the listening socket. ``port`` 0 means any free port.
+
+    ``keys`` is the folder for the issuer's key and the suite's secrets. None: new ones at each start. ``is_demo``: see ``declared``.
+    """
+    if keys is not None:
+        keys.mkdir(parents=True, exist_ok=True, mode=0o700)
+    listener = _listener(port)
+    url = f"http://127.0.0.1:{listener.getsockname()[1]}"
+    suite = SuiteSettings(
+        environment="development",
+        public_url=url,
+        issuer=OWN_ISSUER,
+        audience=AUDIENCE,
+        roles_claim="roles",
+        jwks_url=f"{url}{JWKS_PATH}",
+        services=frozenset(SERVICES),
+        test_clock=True,
+    )
+    for name in SERVICES:
+        postgres.create_database(name, owner=name)
+    services = declared(postgres, suite, keys, is_demo=is_demo)
+    for service in services:
+        upgrade(service.settings.database_url.get_secret_value(), service.migrations)
+    issuer = DevelopmentIssuer(
+        keys and keys / "issuer.json", issuer=OWN_ISSUER, environment=suite.environment
+    )
+    return EmbeddedSuite(services, issuer, url, listener)
+
+
+@contextmanager
+def stored(data: Path, *, is_new: bool = False) -> Iterator[Sequence[Service]]:
+    """The services of the suite in the folder ``data``, to save or restore their databases. Raises PostgresUnavailable.
+
+    ``is_new``: create the databases. Otherwise ``gongyue up`` may run meanwhile.
+    """
+    postgres = EmbeddedPostgres(data.absolute() / "postgres")
+    if is_new:
+        postgres.start()
+    elif not (data / "postgres" / "pgdata").exists():
+        raise PostgresUnavailable(f"{data} is no data folder of `gongyue up`")
+    else:
+        postgres.start_or_join()
+    try:
+        for name in SERVICES if is_new else ():
+            postgres.create_database(name, owner=name)
+        keys = data / "keys"
+        keys.mkdir(exist_ok=True, mode=0o700)
+        suite = SuiteSettings(environment="development", issuer=OWN_ISSUER, test_clock=True)
+        yield declared(postgres, suite, keys)
+    finally:
+        postgres.stop()
+
+
+def settings_for(data: Path) -> list[str]:
+    """The settings with which a deployment goes on with the data in the folder ``data``, as lines of a shell."""
+    keys = data / "keys"
+    return [
+        f"GONGYUE_FORMER_ISSUER={OWN_ISSUER}",
+        f"CASES_AUTHORITY_KEY={_kept_authority_key(keys)}",
+        f"CASES_RECEIPT_KEY=$(cat {quote(str(keys / RECEIPT_KEY))})",
+        f"NOTIFICATIONS_WEBHOOK_KEYS=$(cat {quote(str(keys / WEBHOOK_KEY))})",
+        f"NOTIFICATIONS_LOG_KEYS=$(cat {quote(str(keys / LOG_KEY))})",
+    ]
+
+
+def declared(
+    postgres: EmbeddedPostgres, suite: SuiteSettings, keys: Path | None, *, is_demo: bool = False
+) -> Sequence[Service]:
+    """The services, with their databases on ``postgres`` and the secrets in ``keys``.
+
+    Imported members get invented representatives only if somebody can be them: a demonstration, or visitors who pick a person.
+    """
+    return (
+        membership(
+            MembershipSettings(
+                database_url=SecretStr(postgres.url("membership", "membership")),
+                development_subjects=is_demo or not suite.signs_in_by_mail,
+            ),
+            suite,
+        ),
+        cases(
+            CasesSettings(
+                database_url=SecretStr(postgres.url("cases", "cases")),
+                authority_key=_kept_authority_key(keys),
+                receipt_key=SecretStr(_kept(keys, RECEIPT_KEY)),
+            ),
+            suite,
+        ),
+        amendments(
+            AmendmentsSettings(database_url=SecretStr(postgres.url("amendments", "amendments"))),
+            suite,
+        ),
+        notifications(
+            NotificationsSettings(
+                database_url=SecretStr(postgres.url("notifications", "notifications")),
+                webhook_keys=SecretStr(_kept(keys, WEBHOOK_KEY)),
+                log_keys=SecretStr(_kept(keys, LOG_KEY)),
+                log_seconds=LOG_SECONDS,
+                webhook_plain_http=True,
+                webhook_ports=frozenset(),
+                webhook_networks=("127.0.0.0/8",),
+            ),
+            suite,
+        ),
+    )
+
+
+@asynccontextmanager
+async def serving(suite: EmbeddedSuite) -> AsyncIterator[asyncio.Task[None]]:
+    """Serve the suite with uvicorn, in this event loop, until the block ends.
+
+    Yields the task of the server. If it ends earlier, the suite is not served any more.
+    """
+    async with aclosing(Whole(suite.services, suite.issuer)) as whole:
+        running = server(whole.assembled(suite.additions(whole)))
+        task = asyncio.create_task(running.serve(sockets=[suite.listener]))
+        while not running.started:
+            if task.done():
+                task.result()
+                raise RuntimeError("the server stopped during its start")
+            await asyncio.sleep(0.01)
+        try:
+            yield task
+        finally:
+            running.should_exit = True
+            await task
+
+
+def _listener(port: int) -> socket.socket:
+    listener = socket.socket()
+    listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    try:
+        listener.bind(("127.0.0.1", port))
+    except OSError:
+        listener.bind(("127.0.0.1", 0))
+    return listener
+
+
+def _kept_authority_key(keys: Path | None) -> str:
+    if keys is None:
+        return ""
+    file = keys / AUTHORITY_KEY
+    return public_half(read_key(file) if file.exists() else make_key(file))
+
+
+def _kept(keys: Path | None, name: str) -> str:
+    """A secret of 32 random bytes in hexadecimal. It is stored in the folder ``keys`` and reused at the next start."""
+    if keys is None:
+        return secrets.token_hex(32)
+    file = keys / name
+    if not file.exists():
+        file.touch(mode=0o600)
+        file.write_text(secrets.token_hex(32))
+    return file.read_text()

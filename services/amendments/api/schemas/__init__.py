@@ -1,1 +1,0 @@
-"""Request bodies and responses of the amendments service."""

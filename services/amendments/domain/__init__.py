@@ -1,1 +1,0 @@
-"""Rules for the convention, proposals and ballots. They use no I/O, clock or randomness."""

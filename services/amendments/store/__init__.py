@@ -1,1 +1,0 @@
-"""Tables of the amendments service, and all queries on them."""

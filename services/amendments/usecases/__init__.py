@@ -1,1 +1,0 @@
-"""Use cases of the amendments service. Each one runs in a single transaction."""

@@ -1,1 +1,0 @@
-"""Rules of disputes, reports, violation cases and inspections, without input or output."""

@@ -1,0 +1,18 @@
+"""The table of issued clearances."""
+
+from sqlalchemy import Column, Table, Text
+
+from shared.db.base import IdText, Instant, new_metadata
+
+metadata = new_metadata()
+
+
+clearances = Table(
+    "clearances",
+    metadata,
+    Column("id", IdText, primary_key=True),
+    Column("member_id", IdText, nullable=False, index=True),
+    Column("original", Text, nullable=False),
+    Column("issued_at", Instant, nullable=False),
+    info={"only_changes": ()},
+)

@@ -1,1 +1,0 @@
-"""Tables of the cases service, and all queries on them."""

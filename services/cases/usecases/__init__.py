@@ -1,1 +1,0 @@
-"""Use cases of the cases service. Each one runs in a single transaction."""

@@ -1,1 +1,0 @@
-"""The request bodies and views of the API of membership."""

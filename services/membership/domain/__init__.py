@@ -1,1 +1,0 @@
-"""The rules of membership. They use no I/O, clock or randomness."""

@@ -1,0 +1,34 @@
+"""API errors about member lists."""
+
+from typing import ClassVar
+
+from shared.kernel.errors import Invalid
+from shared.kernel.text import Text
+
+
+class MemberListUnreadable(Invalid):
+    """The member list cannot be read.
+
+    ``reason`` says why.
+    """
+
+    zh = "成员名单无法读取。"
+    title = Text("名单文件无法读取", "The member list cannot be read")
+    reasons: ClassVar = {
+        "neither UTF-8 nor GB18030": Text(
+            "文件编码既不是 UTF-8 也不是 GB18030。", "The file is neither in UTF-8 nor in GB18030."
+        ),
+        "unclear encoding, perhaps Big5 or Windows-1252: save the list as CSV UTF-8": Text(
+            "无法确定文件编码，可能是 Big5 或 Windows-1252。请另存为“CSV UTF-8”。",
+            "The encoding is unclear, perhaps Big5 or Windows-1252. Save the list as CSV UTF-8.",
+        ),
+        "rows on several sheets: move them to the first one, or hide the others": Text(
+            "多个工作表都有数据。请将成员移到第一个工作表，或隐藏其他工作表。",
+            "Several sheets have rows. Move the members to the first one, or hide the others.",
+        ),
+        "more than 100000 rows": Text(
+            "名单超过100,000行。", "The list has more than 100,000 rows."
+        ),
+        "not an XLSX workbook": Text("文件不是 XLSX 工作簿。", "The file is not an XLSX workbook."),
+        "larger than a member list can be": Text("文件过大。", "The file is too large."),
+    }

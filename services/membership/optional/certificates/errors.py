@@ -1,0 +1,11 @@
+"""API errors about certificates of membership."""
+
+from shared.kernel.errors import Conflict
+from shared.kernel.text import Text
+
+
+class NeverLeft(Conflict):
+    """No membership of this unit has ended. It can get a certificate of its present one."""
+
+    zh = "该单位没有已经终止的成员资格，可以出具现在的成员资格证明。"
+    title = Text("没有已经终止的成员资格", "No membership has ended")

@@ -1,1 +1,0 @@
-"""The tables of membership, and the functions that read and write them."""

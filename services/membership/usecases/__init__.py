@@ -1,1 +1,0 @@
-"""The use cases of membership. Each runs in one transaction, except for imports."""

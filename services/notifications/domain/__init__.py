@@ -1,1 +1,0 @@
-"""The rules of circulars, notices and webhooks, without database or network access."""

@@ -1,0 +1,1 @@
+"""The layout of e-mail, and how rejections and bounces are interpreted."""

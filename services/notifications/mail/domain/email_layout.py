@@ -1,0 +1,126 @@
+"""The layout of every e-mail: text and HTML, in Chinese and in English (RFC 5322)."""
+
+import base64
+import textwrap
+from collections.abc import Iterator, Sequence
+from datetime import date
+from email.header import Header
+from email.message import EmailMessage
+from html import escape
+from typing import NamedTuple
+from zoneinfo import ZoneInfo
+
+from services.notifications.notices.domain.notice import Notice, NoticeCategory, Wording
+from shared.kernel.association import ANY_SERVER, WIDTH, Sender, from_header, signed
+from shared.kernel.terms import civil_day
+
+ISSUED = "发布日期 Issued on: {day}"
+LEAVE = "退订此类邮件 Unsubscribe from e-mail of this kind"
+_HTML = """<!doctype html>
+<html lang="zh-CN"><head><meta charset="utf-8"><title>{title}</title></head>
+<body style="max-width: 40em; margin: 2em auto; font-family: sans-serif; line-height: 1.6">
+{content}
+</body></html>
+"""
+
+
+class MailingList(NamedTuple):
+    """What a recipient can leave. ``name``: one label (RFC 2919). ``leave``: the URL that ends it at once (RFC 8058)."""
+
+    name: str
+    leave: str
+
+
+def email_about(
+    notice: Notice,
+    link: str,
+    sender: Sender,
+    zone: ZoneInfo,
+    unit: str | None = None,
+    checkpoint: str | None = None,
+    part_of: MailingList | None = None,
+) -> bytes:
+    """The e-mail about ``notice`` to all its addressees, without the headers for one of them.
+
+    ``link``: the URL of the notice. An e-mail about a case has only title, number, day and link, because others may read it.
+    The day on which it was issued is in the text, because the e-mail can leave a week later.
+    ``unit``: for which unit it is, if the address belongs to several. ``checkpoint``: of the public log, for programs.
+    """
+    issued_on = civil_day(notice.issued_at, zone)
+    email = laid_out(
+        list(_parts(notice)), link, sender, notice.number, unit, issued_on, part_of=part_of
+    )
+    if checkpoint is None:
+        return email
+    encoded = textwrap.fill(base64.b64encode(checkpoint.encode()).decode(), WIDTH)
+    lines = encoded.replace("\n", "\r\n ")
+    return f"Gongyue-Checkpoint: {lines}\r\n".encode("ascii") + email
+
+
+def laid_out(
+    parts: Sequence[tuple[str, str]],
+    link: str,
+    sender: Sender,
+    number: str | None = None,
+    unit: str | None = None,
+    issued_on: date | None = None,
+    *,
+    part_of: MailingList | None = None,
+) -> bytes:
+    """An e-mail with a title and a text in each language, and a ``link`` at its end, without the headers for one recipient.
+
+    The link that leaves ``part_of`` stands in the text, because many mail programs do not show its header.
+    """
+    email = EmailMessage(policy=ANY_SERVER)
+    title = " ".join(filter(None, (number, parts[0][0]))) + (f"（{unit}）" if unit else "")
+    email["Auto-Submitted"] = "auto-generated"
+    day = ISSUED.format(day=issued_on) if issued_on else ""
+    text = "\n\n".join(filter(None, (*(line for part in parts for line in part), day)))
+    leave = f"\n{LEAVE}:\n{part_of.leave}\n" if part_of else ""
+    email.set_content(signed(f"{text}\n\n{link}\n{leave}", sender))
+    linked = f'{_paragraphs(day)}<p><a href="{escape(link)}">{escape(link)}</a></p>'
+    content = "\n".join(f"<h1>{escape(t)}</h1>\n{_paragraphs(body)}" for t, body in parts) + linked
+    content += f'<p><a href="{escape(part_of.leave)}">{LEAVE}</a></p>' if part_of else ""
+    content += _signature_in_html(sender)
+    email.add_alternative(_HTML.format(title=escape(title), content=content), subtype="html")
+    return _subject(title) + from_header(sender) + email.as_bytes()
+
+
+def addressed(email: bytes, recipient: str, message_id: str, part_of: MailingList | None) -> bytes:
+    """``email`` with the headers for one recipient, whose address is as in ``shared.kernel.addresses``.
+
+    ``message_id`` is the same for all attempts, so that mail programs show a repeated message once. ``part_of``: None if the
+    recipient cannot unsubscribe. The mailer adds the date.
+    """
+    headers = f"To: {recipient}\r\nMessage-ID: <{message_id}>\r\n"
+    if part_of is not None:
+        headers += f"List-Id: <{part_of.name}.{message_id.partition('@')[2]}>\r\n"
+        headers += f"List-Unsubscribe: <{part_of.leave}>\r\n"
+        headers += "List-Unsubscribe-Post: List-Unsubscribe=One-Click\r\n"
+    return headers.encode("ascii") + email
+
+
+def _subject(title: str) -> bytes:
+    """The header ``Subject``. ``EmailMessage`` can lose spaces in a long one, and some versions of Python join encoded words."""
+    header = Header(" ".join(title.split()), header_name="Subject", maxlinelen=WIDTH)
+    return b"Subject: %s\r\n" % header.encode(linesep="\r\n").encode("ascii")
+
+
+def _signature_in_html(sender: Sender) -> str:
+    """The seal is a link and no attachment, because thousands of members get the same e-mail."""
+    url = sender.association.seal_url(sender.public_url)
+    lines = [f'<img src="{escape(url)}" alt="" height="64">'] if url else []
+    lines += map(escape, sender.association.signature)
+    return f"\n<hr><p>{'<br>'.join(lines)}</p>" if lines else ""
+
+
+def _parts(notice: Notice) -> Iterator[tuple[str, str]]:
+    """Title and body in each language."""
+    body = Wording("", "") if notice.category is NoticeCategory.CASE else notice.body
+    yield notice.title.zh, body.zh
+    if notice.title.en:
+        yield notice.title.en, body.en or ""
+
+
+def _paragraphs(text: str) -> str:
+    return "".join(f"<p>{escape(part)}</p>" for part in text.split("\n") if part.strip())

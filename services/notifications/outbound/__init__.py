@@ -1,1 +1,0 @@
-"""HTTP requests to members' webhook endpoints."""

@@ -1,1 +1,0 @@
-"""The database access of notifications: tables, and queries that read and write domain objects."""

@@ -1,1 +1,0 @@
-"""What can be done in notifications: one transaction each."""

@@ -1,1 +1,0 @@
-"""How notices are worded."""

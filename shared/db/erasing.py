@@ -1,0 +1,66 @@
+"""Removes deleted personal data from stored events. Changes of the register have none of them, so its chain stays whole."""
+
+import json
+from collections.abc import Sequence
+from typing import Any
+
+from shared.contracts.membership import ContactsAnnounced, DataDeleted
+from shared.db.work import Work
+
+
+async def empty_events(work: Work, deleted: DataDeleted) -> None:
+    """Empty the addresses and names in the events about what was deleted."""
+    await work.run("SELECT pg_advisory_xact_lock(hashtext('empty events'))")
+    members = {*deleted.former_contacts, *deleted.last_contacts}
+    fields = (
+        ("email", "application_id", {*deleted.application_ids}),
+        ("name", "representative_id", {*deleted.representative_ids}),
+        ("email", "member_id", members),
+    )
+    rows = await work.rows(
+        """
+        SELECT DISTINCT body FROM (
+            SELECT body FROM outgoing_events UNION ALL SELECT body FROM outgoing_replays UNION ALL SELECT body FROM incoming_events
+        ) AS stored
+        WHERE body ~ '"(email|name)": ?"[^"]' AND body LIKE ANY (CAST(:ids AS text[]))
+        """,
+        ids=[f"%{id}%" for _, _, ids in fields for id in ids],
+    )
+    events = [json.loads(row.body) for row in rows]
+    _remove_contacts(events, members, deleted.last_contacts)
+    for row, event in zip(rows, events, strict=True):
+        data = event["data"]
+        data |= {name: "" for name, key, ids in fields if name in data and data.get(key) in ids}
+        if event != json.loads(row.body):
+            await _replace(work, row.body, event)
+
+
+async def _replace(work: Work, old: str, event: Any) -> None:
+    await work.run(
+        """
+        WITH outgoing AS (UPDATE outgoing_events SET body = :new WHERE event_id = :id AND body = :old),
+             replayed AS (UPDATE outgoing_replays SET body = :new WHERE event_id = :id AND body = :old)
+        UPDATE incoming_events SET body = :new WHERE event_id = :id AND body = :old
+        """,
+        id=event["id"],
+        old=old,
+        new=json.dumps(event, ensure_ascii=False, separators=(",", ":")),
+    )
+
+
+def _remove_contacts(events: Sequence[Any], members: set[str], wholly: Sequence[str]) -> None:
+    """A replay must still bring the present address, so the latest entry of a member stays, unless it goes ``wholly``."""
+    lists = [event for event in events if event["type"] == ContactsAnnounced.type]
+    latest = {
+        contact["member_id"]: event["sequence"]
+        for event in sorted(lists, key=lambda event: event["sequence"])
+        for contact in event["data"]["contacts"]
+        if contact["member_id"] not in wholly
+    }
+    for event in lists:
+        event["data"]["contacts"] = [
+            contact
+            for contact in event["data"]["contacts"]
+            if contact["member_id"] not in members
+            or latest.get(contact["member_id"]) == event["sequence"]
+        ]

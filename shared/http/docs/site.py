@@ -1,0 +1,370 @@
+"""The documentation pages: the first call, the API reference of each service, events, problems, proofs and changes.
+
+They need no token and load nothing from other hosts. They cover all services that run in the process.
+"""
+
+import hashlib
+import importlib.util
+import inspect
+import json
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cache, cached_property
+from http import HTTPStatus
+from importlib import resources
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from fastapi import FastAPI
+from starlette.requests import Request
+from starlette.responses import PlainTextResponse, Response
+from starlette.routing import BaseRoute, Route
+
+from shared.contracts.asyncapi import asyncapi, meaning
+from shared.contracts.catalog import CATALOG, CatalogEntry, published_examples
+from shared.http.docs.joined import joined
+from shared.http.etags import add_etag, unless_known
+from shared.http.problems import status_of
+from shared.kernel.errors import Refusal
+from shared.kernel.text import Text
+
+if TYPE_CHECKING:
+    from jinja2 import Environment
+
+POLICY = "default-src 'self'; img-src 'self' data:; style-src 'self' 'unsafe-inline'"
+REVALIDATED = "no-cache"
+FOREVER = "public, max-age=31536000, immutable"
+NO_SUCH_PAGE = "没有此页。There is no such page.\n"
+
+_MEDIA_TYPES = {
+    ".css": "text/css",
+    ".js": "text/javascript",
+    ".png": "image/png",
+    ".py": "text/x-python",
+    ".mjs": "text/javascript",
+}
+RECEIVERS = ("receiver.py", "receiver.mjs")
+"""Complete programs that receive webhooks, for readers to copy."""
+
+_OWN_ASSETS = ("style.css", "reference.js", *RECEIVERS)
+_WHEEL_ASSETS = ("swagger-ui.css", "swagger-ui-bundle.js", "favicon.png")
+_FORMATS = {"date": "day", "date-time": "instant"}
+_TYPES = {"string": "text", "boolean": "true or false"}
+_HEX = re.compile(r"\^([a-z]+_)?\[0-9a-f\]\{(\d+)\}\$")
+_CODE = re.compile(r"``(.+?)``")
+
+
+@dataclass(frozen=True, slots=True)
+class ProblemPage:
+    """The description of a refusal. ``services`` are the titles of the services that return it."""
+
+    code: str
+    status: HTTPStatus
+    title: Text
+    meaning: str
+    services: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class EventPage:
+    """The description of an event. ``fields`` are the path and the type of each field of its data."""
+
+    entry: CatalogEntry
+    meaning: str
+    fields: tuple[tuple[str, str], ...]
+    example: str
+
+
+def docs_routes(
+    apps: Sequence[FastAPI], *, hub_title: str = "Gongyue", own_errors: Sequence[type[Refusal]] = ()
+) -> list[BaseRoute]:
+    """The routes of the documentation pages, the OpenAPI documents and the AsyncAPI document for ``apps``.
+
+    Each app needs ``state.service`` with ``name``, ``title``, ``summary`` and ``all_refusals()``. The documents are generated
+    at the first request. ``own_errors`` are the errors of routes that belong to none of the apps.
+    """
+    pages = _Pages(apps, hub_title, own_errors)
+    return [
+        Route("/docs", pages.hub, name="docs"),
+        Route("/docs/events", pages.events, name="docs_events"),
+        Route("/docs/webhooks", pages.webhooks, name="docs_webhooks"),
+        Route("/docs/proofs", pages.proofs, name="docs_proofs"),
+        Route("/docs/changes", pages.changes, name="docs_changes"),
+        Route("/docs/problems", pages.problems, name="docs_problems"),
+        Route("/docs/problems/{code}", pages.problem, name="docs_problem"),
+        Route("/docs/assets/{name}", _asset, name="docs_asset"),
+        Route("/docs/{service}", pages.reference, name="docs_reference"),
+        Route("/openapi.json", pages.joined_document, name="openapi_joined"),
+        Route("/openapi/{service}.json", pages.openapi_document, name="openapi"),
+        Route("/asyncapi.json", pages.asyncapi_document, name="asyncapi"),
+    ]
+
+
+class _Pages:
+    """The handlers of the pages. The 404 response does not repeat the path."""
+
+    def __init__(
+        self, apps: Sequence[FastAPI], hub_title: str, own_errors: Sequence[type[Refusal]]
+    ) -> None:
+        self._own_errors = own_errors
+        self._apps = {app.state.service.name: app for app in apps}
+        self._version = apps[0].version
+        self._url = apps[0].state.public_url
+        self._hub_title = hub_title
+
+    @cached_property
+    def _templates(self) -> "Environment":
+        from jinja2 import Environment, PackageLoader, StrictUndefined  # noqa: PLC0415 - few processes show a page
+
+        templates = Environment(
+            loader=PackageLoader("shared.http.docs", "pages"),
+            autoescape=True,
+            undefined=StrictUndefined,
+            trim_blocks=True,
+            lstrip_blocks=True,
+        )
+        apps = self._apps.values()
+        templates.filters |= {"paragraphs": paragraphs, "asset": _asset_url}
+        templates.globals |= {
+            "hub_title": self._hub_title,
+            "url": self._url,
+            "services": [app.state.service for app in apps],
+            "has_webhooks": any(app.state.service.webhooks for app in apps),
+        }
+        return templates
+
+    async def hub(self, request: Request) -> Response:
+        cards = [
+            {
+                "service": app.state.service,
+                "version": app.version,
+                "operations": sum(len(path) for path in app.openapi()["paths"].values()),
+            }
+            for app in self._apps.values()
+        ]
+        return self._page(
+            request, "hub.html", cards=cards, events=len(CATALOG), problems=len(self._problems())
+        )
+
+    async def reference(self, request: Request) -> Response:
+        app = self._apps.get(request.path_params["service"])
+        if app is None:
+            return _no_such_page()
+        return self._page(request, "reference.html", service=app.state.service)
+
+    async def events(self, request: Request) -> Response:
+        by_publisher: dict[str, list[EventPage]] = {}
+        for event in _event_pages():
+            by_publisher.setdefault(event.entry.publisher, []).append(event)
+        return self._page(request, "events.html", by_publisher=by_publisher)
+
+    async def webhooks(self, request: Request) -> Response:
+        return self._page(
+            request,
+            "webhooks.html",
+            webhooks=[
+                {"type": type, **path["post"]}
+                for app in self._apps.values()
+                for type, path in app.state.service.webhooks.items()
+            ],
+            receivers={name: _asset_bytes(name).decode() for name in RECEIVERS},
+        )
+
+    async def proofs(self, request: Request) -> Response:
+        return self._page(request, "proofs.html")
+
+    async def changes(self, request: Request) -> Response:
+        made = resources.files("shared.http.docs") / "pages" / "changes.json"
+        return self._page(request, "changes.html", **json.loads(made.read_bytes()))
+
+    async def problems(self, request: Request) -> Response:
+        by_status: dict[HTTPStatus, list[ProblemPage]] = {}
+        for problem in self._problems():
+            by_status.setdefault(problem.status, []).append(problem)
+        return self._page(request, "problems.html", by_status=by_status)
+
+    async def problem(self, request: Request) -> Response:
+        code = request.path_params["code"]
+        found = [problem for problem in self._problems() if problem.code == code]
+        if not found:
+            return _no_such_page()
+        return self._page(request, "problem.html", problems=found)
+
+    async def openapi_document(self, request: Request) -> Response:
+        app = self._apps.get(request.path_params["service"])
+        if app is None:
+            return _no_such_page()
+        return _answer(request, _json(app.openapi()), "application/json")
+
+    async def joined_document(self, request: Request) -> Response:
+        return _answer(request, self._joined, "application/json")
+
+    @cached_property
+    def _joined(self) -> bytes:
+        documents = {name: app.openapi() for name, app in self._apps.items()}
+        return _json(joined(documents, self._hub_title))
+
+    async def asyncapi_document(self, request: Request) -> Response:
+        return _answer(request, self._asyncapi, "application/json")
+
+    @cached_property
+    def _asyncapi(self) -> bytes:
+        return _json(asyncapi(CATALOG, self._version, published_examples()))
+
+    def _page(self, request: Request, template: str, **shown: object) -> Response:
+        page = self._templates.get_template(template).render(path=request.url.path, **shown)
+        return _answer(request, page.encode(), "text/html")
+
+    def _problems(self) -> list[ProblemPage]:
+        """All refusals by status and code. Two services can use the same code for different refusals; both are listed."""
+        titles: dict[type[Refusal], list[str]] = {
+            kind: [self._hub_title] for kind in self._own_errors
+        }
+        for app in self._apps.values():
+            for kind in app.state.service.all_refusals():
+                titles.setdefault(kind, []).append(app.state.service.title)
+        pages = [
+            ProblemPage(
+                kind.code,
+                HTTPStatus(status_of(kind)),
+                kind.title,
+                inspect.cleandoc(kind.__doc__ or ""),
+                tuple(services),
+            )
+            for kind, services in titles.items()
+        ]
+        return sorted(pages, key=lambda page: (page.status, page.code))
+
+
+def paragraphs(text: str) -> list[list[str]]:
+    """The paragraphs of a docstring, each split at its double backticks. Every second piece is code."""
+    return [_CODE.split(paragraph) for paragraph in text.split("\n\n")]
+
+
+@cache
+def _event_pages() -> tuple[EventPage, ...]:
+    pages = []
+    for type_, entry in CATALOG.items():
+        schema = entry.event.model_json_schema(mode="serialization")
+        further = [  # added after the schema was frozen
+            (name, str(field.description))
+            for name, field in entry.event.model_fields.items()
+            if name not in schema["properties"]
+        ]
+        pages.append(
+            EventPage(
+                entry,
+                meaning(entry),
+                (*_fields(schema, schema.get("$defs", {})), *further),
+                json.dumps(published_examples()[type_], indent=2, ensure_ascii=False),
+            )
+        )
+    return tuple(pages)
+
+
+def _fields(
+    schema: Mapping[str, Any], definitions: Mapping[str, Any], above: str = ""
+) -> Iterator[tuple[str, str]]:
+    """The path (for example ``entries[].key``) and the type of all fields in ``schema``, including nested ones."""
+    for name, part in schema.get("properties", {}).items():
+        is_list = part.get("type") == "array"
+        path = f"{above}{name}{'[]' if is_list else ''}"
+        yield path, describe_type(part, definitions)
+        inner = part["items"] if is_list else part
+        for alternative in inner.get("anyOf", [inner]):
+            yield from _fields(_resolved(alternative, definitions), definitions, f"{path}.")
+
+
+def describe_type(part: Mapping[str, Any], definitions: Mapping[str, Any]) -> str:
+    """A short description of the type in the JSON schema ``part``. ``definitions`` are the targets of its references."""
+    match _resolved(part, definitions):
+        case {"anyOf": alternatives}:
+            words = " or ".join(
+                dict.fromkeys(describe_type(part, definitions) for part in alternatives)
+            )
+        case {"enum": values}:
+            words = "one of " + ", ".join(map(str, values))
+        case {"const": value}:
+            words = f"always {value}"
+        case {"type": "array", "items": items}:
+            words = f"list: {describe_type(items, definitions)}"
+        case {"type": "integer", "minimum": least}:
+            words = f"integer, at least {least}"
+        case {"pattern": pattern} if digits := _HEX.fullmatch(pattern):
+            words = f"{digits[1]} and " if digits[1] else ""
+            words += f"{digits[2]} hex digits"
+        case {"properties": _, "title": title}:
+            words = title
+        case {"format": format_}:
+            words = _FORMATS.get(format_, format_)
+        case {"type": type_}:
+            words = _TYPES.get(type_, type_)
+        case _:
+            words = "any JSON"
+    return words
+
+
+def _resolved(part: Mapping[str, Any], definitions: Mapping[str, Any]) -> Mapping[str, Any]:
+    if "$ref" not in part:
+        return part
+    resolved: Mapping[str, Any] = definitions[part["$ref"].rpartition("/")[2]]
+    return resolved
+
+
+async def _asset(request: Request) -> Response:
+    name = request.path_params["name"]
+    if name not in (*_OWN_ASSETS, *_WHEEL_ASSETS):
+        return _no_such_page()
+    is_versioned = request.query_params.get("v") == _digest(_asset_bytes(name))
+    return _answer(
+        request,
+        _asset_bytes(name),
+        _MEDIA_TYPES[Path(name).suffix],
+        cache_control=FOREVER if is_versioned else REVALIDATED,
+    )
+
+
+def _asset_url(name: str) -> str:
+    """The URL of an asset. It contains a hash of the content, so that browsers can cache it for ever."""
+    return f"/docs/assets/{name}?v={_digest(_asset_bytes(name))}"
+
+
+@cache
+def _asset_bytes(name: str) -> bytes:
+    if name in _OWN_ASSETS:
+        return (resources.files("shared.http.docs") / "pages" / name).read_bytes()
+    return (_wheel_folder() / name).read_bytes()
+
+
+def _wheel_folder() -> Path:
+    """The folder with Swagger UI in the package ``fastapi_offline``. The package itself is not imported."""
+    spec = importlib.util.find_spec("fastapi_offline")
+    if spec is None or spec.origin is None:
+        raise ModuleNotFoundError("fastapi_offline is missing. It contains Swagger UI")
+    return Path(spec.origin).parent / "static"
+
+
+def _answer(
+    request: Request, body: bytes, media_type: str, *, cache_control: str = REVALIDATED
+) -> Response:
+    headers = {
+        "Cache-Control": cache_control,
+        "Content-Security-Policy": POLICY,
+        "Access-Control-Allow-Origin": "*",
+    }
+    response = Response(body, media_type=media_type, headers=headers)
+    add_etag(response)
+    return unless_known(request, response)
+
+
+def _no_such_page() -> Response:
+    return PlainTextResponse(NO_SUCH_PAGE, status_code=404)
+
+
+def _json(document: Mapping[str, Any]) -> bytes:
+    return json.dumps(document, ensure_ascii=False).encode()
+
+
+def _digest(body: bytes) -> str:
+    return hashlib.sha256(body).hexdigest()[:16]

@@ -1,0 +1,169 @@
+"""Routes for operators: see what waits, and list, retry and discard stuck events. They never return the data of an event."""
+
+from datetime import datetime
+from functools import cache
+from typing import Annotated, Any, Literal
+
+from fastapi import APIRouter, Depends, Query, Request
+from sqlalchemy import Row, bindparam, select
+
+from shared.db.event_tables import incoming_events, outgoing_events
+from shared.db.wakeups import Topic
+from shared.db.work import Work
+from shared.http.access import role
+from shared.http.dependencies import CurrentActor, CurrentReading, CurrentWork, id_path
+from shared.http.paging import CurrentPager, Page
+from shared.http.route import WorkRoute
+from shared.http.server.metrics import Metrics
+from shared.http.views import View
+from shared.kernel.actor import Actor, Role
+from shared.kernel.errors import NotFound
+from shared.logs import get_logger
+
+log = get_logger(__name__)
+
+
+async def current_metrics(request: Request) -> Metrics:
+    """The metrics of the service."""
+    metrics: Metrics = request.app.state.metrics
+    return metrics
+
+
+CurrentMetrics = Annotated[Metrics, Depends(current_metrics)]
+EventId = Annotated[str, id_path("evt")]
+
+
+class GaugesOut(View):
+    """The current values of the gauges that `/metrics` also has, such as `deadlines_missed`."""
+
+    object: Literal["gauges"] = "gauges"
+    gauges: dict[str, int]
+
+
+class IncomingEventOut(View):
+    """An incoming event and its state, without its data."""
+
+    id: str
+    object: Literal["incoming_event"] = "incoming_event"
+    source: str
+    type: str
+    aggregate_id: str
+    sequence: int
+    status: str
+    attempts: int
+    last_error: str | None
+    received_at: datetime
+    next_attempt_at: datetime
+
+
+class OutgoingEventOut(View):
+    """An outgoing event that is not published yet, without its data."""
+
+    id: str
+    object: Literal["outgoing_event"] = "outgoing_event"
+    type: str
+    aggregate_id: str
+    sequence: int
+    attempts: int
+    last_error: str | None
+    recorded_at: datetime
+
+
+_INCOMING = (
+    select(incoming_events)
+    .where(incoming_events.c.status == bindparam("status"))
+    .order_by(incoming_events.c.event_id)
+)
+_UNPUBLISHED = (
+    select(outgoing_events)
+    .where(outgoing_events.c.published_at.is_(None))
+    .order_by(outgoing_events.c.position)
+)
+
+
+@cache
+def operations_router(service: str) -> APIRouter:
+    """The operators' routes for ``service``, below ``/operations/{service}``."""
+    router = APIRouter(
+        prefix=f"/operations/{service}",
+        route_class=WorkRoute,
+        tags=["operations"],
+        dependencies=[Depends(role(Role.OPERATOR))],
+    )
+
+    @router.get("/gauges", summary="What waits, fails or is late")
+    async def read_gauges(metrics: CurrentMetrics) -> GaugesOut:
+        """Numbers of events and messages that wait, ages in seconds, and deadlines that the association has missed."""
+        return GaugesOut(gauges={name: int(n) for name, n in (await metrics.gauges()).items()})
+
+    @router.get("/incoming-events", summary="Incoming events by status")
+    async def list_incoming_events(
+        reading: CurrentReading,
+        pager: CurrentPager,
+        status: Annotated[Literal["pending", "refused", "dead"], Query()] = "dead",
+    ) -> Page[IncomingEventOut]:
+        """Events that are not handled yet (`pending`), were refused by a rule, or failed too often (`dead`)."""
+        return await pager.page(reading, _INCOMING, _incoming, status=status)
+
+    @router.post("/incoming-events/{event_id}/retry", summary="Retry a stuck event")
+    async def retry_incoming_event(
+        event_id: EventId, work: CurrentWork, actor: CurrentActor
+    ) -> IncomingEventOut:
+        """A dead or refused event becomes `pending` again, and one that waits after a failure is due at once.
+
+        Its number of attempts is reset.
+        """
+        return await _settle(work, actor, event_id, "pending")
+
+    @router.post("/incoming-events/{event_id}/discarding", summary="Discard a stuck event")
+    async def discard_incoming_event(
+        event_id: EventId, work: CurrentWork, actor: CurrentActor
+    ) -> IncomingEventOut:
+        """An event that is dead, refused, or waits after a failure is skipped. The later events of its aggregate are handled."""
+        return await _settle(work, actor, event_id, "discarded")
+
+    @router.get("/outgoing-events", summary="Events that are not published yet")
+    async def list_outgoing_events(
+        reading: CurrentReading, pager: CurrentPager
+    ) -> Page[OutgoingEventOut]:
+        """Oldest first. `last_error` is the result of the last attempt to publish the event."""
+        return await pager.page(reading, _UNPUBLISHED, _outgoing)
+
+    return router
+
+
+async def _settle(work: Work, actor: Actor, event_id: str, status: str) -> IncomingEventOut:
+    row = await work.row(
+        """
+        WITH settled AS (
+            UPDATE incoming_events
+            SET status = CAST(:status AS text), attempts = 0, next_attempt_at = clock_timestamp(),
+                handled_at = CASE WHEN CAST(:status AS text) = 'discarded' THEN clock_timestamp() END
+            WHERE event_id = :event_id
+              AND (status IN ('dead', 'refused') OR (status = 'pending' AND attempts > 0))
+            RETURNING *
+        ), skipped AS (
+            UPDATE incoming_aggregates AS a SET handled = greatest(a.handled, settled.sequence)
+            FROM settled WHERE settled.status = 'discarded'
+              AND a.source = settled.source AND a.aggregate_id = settled.aggregate_id
+        )
+        SELECT event_id, source, type, aggregate_id, sequence, status, attempts, last_error, received_at,
+               next_attempt_at
+        FROM settled
+        """,
+        event_id=event_id,
+        status=status,
+    )
+    if row is None:
+        raise NotFound
+    work.wakes.add(Topic.INCOMING_EVENTS)
+    log.warning("incoming_event_settled", event_id=event_id, status=status, by=str(actor.subject))
+    return _incoming(row)
+
+
+def _incoming(row: Row[Any]) -> IncomingEventOut:
+    return IncomingEventOut.from_row(row, id=row.event_id, object="incoming_event")
+
+
+def _outgoing(row: Row[Any]) -> OutgoingEventOut:
+    return OutgoingEventOut.from_row(row, id=row.event_id, object="outgoing_event")

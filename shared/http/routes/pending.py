@@ -1,0 +1,155 @@
+"""The routes ``/v1/<service>-pending-acts``, on which officers decide what another one has entered."""
+
+import json
+from dataclasses import replace
+from functools import cache
+from typing import Annotated, Any
+
+from fastapi import APIRouter, Depends, Query, Request, Response
+
+from shared.db import pending
+from shared.db.mandates import Represented
+from shared.db.rows import from_row
+from shared.db.work import Reading, Work
+from shared.http.access import Access, role
+from shared.http.dependencies import CurrentActor, CurrentReading, CurrentWork, id_path
+from shared.http.etags import IfMatch, set_version
+from shared.http.kept_requests import PendingActOut, check_action, run_pending, shown_act
+from shared.http.paging import CurrentPager, Page
+from shared.http.route import WorkRoute
+from shared.http.routes.agenda import Coming, agenda_router
+from shared.http.strict import Body, Prose
+from shared.http.views import sent
+from shared.kernel.actor import TOKEN_ROLES, Actor, Role, Scope
+from shared.kernel.agenda import Due, Span
+from shared.kernel.headers import JSON, media_type_in
+from shared.kernel.pending import PendingAct, PendingAction
+
+_OFFICERS = role(*(TOKEN_ROLES - {Role.OPERATOR}))
+OFFICERS = [Depends(_OFFICERS)]
+READERS = [Depends(replace(_OFFICERS, scope=Scope.VOTE, partly=(Scope.CASES, Scope.CIRCULARS)))]
+ActId = Annotated[str, id_path("pnd")]
+About = Annotated[
+    str | None,
+    Query(max_length=100, description="Only what concerns this path, such as `members/mem_…`."),
+]
+
+
+class DeclineAct(Body):
+    """Why the act must not take effect. The officer who entered it reads this."""
+
+    model_config = sent({"reasons": "申请人未提供营业执照。"})
+
+    reasons: Prose
+
+
+def agenda_with_acts(
+    service: str, allowed: Access, coming: Coming, represented: Represented
+) -> APIRouter:
+    """An agenda that also has the acts that wait. Those who decide them and are not ``allowed`` see nothing else."""
+
+    async def with_acts(reading: Reading, actor: Actor, span: Span) -> list[Due]:
+        is_allowed = not actor.roles or allowed.persons or actor.has(*allowed.roles)
+        found = [*await coming(reading, actor, span)] if is_allowed else []
+        if actor.roles and span.about is None:
+            found += await pending.pending_due(reading, actor, service, represented)
+        return found
+
+    deciders = {Role.SECRETARY, Role.REGISTRAR, Role.AUTHORITY}
+    return agenda_router(service, replace(allowed, roles=allowed.roles | deciders), with_acts)
+
+
+@cache
+def pending_router(service: str) -> APIRouter:
+    """The pending acts of ``service``."""
+    router = APIRouter(
+        prefix=f"/v1/{service}-pending-acts",
+        tags=["Decide what needs two officers"],
+        route_class=WorkRoute,
+    )
+
+    @router.get("", name=f"list_{service}_pending_acts", summary="List acts", dependencies=OFFICERS)
+    async def list_acts(
+        request: Request,
+        reading: CurrentReading,
+        actor: CurrentActor,
+        pager: CurrentPager,
+        waiting: Annotated[bool, Query(description="Only those that nobody has decided.")] = False,
+        about: About = None,
+    ) -> Page[PendingActOut]:
+        """What you have entered, or your roles can decide. Newest first."""
+        statement = pending.WAITING if waiting else pending.SEEN
+        found: Page[Any] = await pager.page(
+            reading,
+            statement,
+            lambda row: (from_row(PendingAct, row), row.now),
+            **pending.seen_by(actor, about),
+        )
+        represented = request.app.state.service.represented
+        own = await pending.members_of(reading, represented, actor, (a for a, _ in found.items))
+        items = [shown_act(request, act, own, now) for act, now in found.items]
+        return Page(items=items, next_cursor=found.next_cursor)
+
+    @router.get(
+        "/{act_id}", name=f"read_{service}_pending_act", summary="Read an act", dependencies=READERS
+    )
+    async def read_act(
+        act_id: ActId, request: Request, response: Response, reading: CurrentReading
+    ) -> PendingActOut:
+        """What it would change, and what was entered. Members read what an officer enters while nobody else can decide."""
+        actor, represented = request.state.actor, request.app.state.service.represented
+        act, now = await pending.get_pending(reading, act_id, actor)
+        own = await pending.members_of(reading, represented, actor, [act])
+        shown = shown_act(request, act, own, now)
+        kept = await pending.find_request(reading, act) if actor.roles else None
+        if kept and kept.body and media_type_in(kept.headers.get("content-type")) == JSON:
+            shown.entered = json.loads(kept.body)
+        set_version(response, act.version)
+        return shown
+
+    _add_decisions(router, service)
+    return router
+
+
+def _add_decisions(router: APIRouter, service: str) -> None:
+    common: dict[str, Any] = {"dependencies": OFFICERS, "response_model": PendingActOut}
+
+    @router.post(
+        "/{act_id}/agreement", name=f"agree_in_{service}", summary="Agree with an act", **common
+    )
+    async def agree(
+        act_id: ActId, request: Request, work: CurrentWork, expected: IfMatch
+    ) -> PendingActOut | Response:
+        """It takes effect at once, as it was entered. If it is no longer possible, you get the reason, and it goes on waiting."""
+        act, _ = await pending.get_pending(work, act_id, request.state.actor)
+        expected.check(act.version)
+        answer = await run_pending(request, work, act)
+        return answer if answer.status_code >= 400 else shown_act(request, act, set(), work.now)
+
+    @router.post(
+        "/{act_id}/declining", name=f"decline_in_{service}", summary="Decline an act", **common
+    )
+    async def decline(
+        act_id: ActId, body: DeclineAct, request: Request, work: CurrentWork
+    ) -> PendingActOut:
+        """It never takes effect. It can be entered again."""
+        return await _end(request, work, act_id, PendingAction.DECLINING, body.reasons)
+
+    @router.post(
+        "/{act_id}/retraction", name=f"retract_in_{service}", summary="Take an act back", **common
+    )
+    async def retract(act_id: ActId, request: Request, work: CurrentWork) -> PendingActOut:
+        """For the officer who entered it."""
+        return await _end(request, work, act_id, PendingAction.RETRACTION, None)
+
+
+async def _end(
+    request: Request, work: Work, act_id: str, action: PendingAction, reasons: str | None
+) -> PendingActOut:
+    act, _ = await pending.get_pending(work, act_id, request.state.actor)
+    await check_action(request, work, act, action)
+    act.settle(action, request.state.actor, work.now)
+    act.reasons = reasons
+    await pending.save_pending(work, act)
+    await pending.tell_of(work, request.app.state.service.pending_event, act)
+    return shown_act(request, act, set(), work.now)

@@ -1,0 +1,1 @@
+"""Application-wide HTTP handling: middleware, request framing, health checks and metrics."""

@@ -1,0 +1,98 @@
+"""Health checks and metrics: ``/livez``, ``/readyz`` and ``/metrics``. They need no token."""
+
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+
+from fastapi import FastAPI
+from prometheus_client import CONTENT_TYPE_LATEST
+from starlette.requests import Request
+from starlette.responses import JSONResponse, Response
+from starlette.routing import BaseRoute, Route
+
+from shared.db.work import Reading
+from shared.http.server.metrics import process_exposition
+from shared.logs import get_logger
+
+log = get_logger(__name__)
+
+
+def newest_revision(migrations: Path) -> str:
+    """The number of the latest migration. Its file is named ``<number>_<title>.py``."""
+    return max(file.name.partition("_")[0] for file in (migrations / "versions").glob("[0-9]*.py"))
+
+
+async def is_migrated(reading: Reading, migrations: Path) -> bool:
+    """Whether the schema is that of the code or newer.
+
+    Revisions only add to it, so processes of two releases can run during an upgrade.
+    """
+    revision = await reading.value("SELECT version_num FROM alembic_version")
+    return revision is not None and revision >= newest_revision(migrations)
+
+
+async def readiness(app: FastAPI) -> dict[str, str]:
+    """The state of the database, the migrations and the background parts."""
+    state = {"database": "ok", "migrations": "ok", "parts": "ok"}
+    try:
+        async with app.state.database.read() as reading:
+            if not await is_migrated(reading, app.state.service.migrations):
+                state["migrations"] = "behind"
+    except Exception as fault:
+        log.warning("not_ready", fault=type(fault).__name__)
+        state["database"] = state["migrations"] = "unavailable"
+    if app.state.database.is_full:
+        state["database"] = "full"
+    if app.state.background.failing:
+        state["parts"] = "stopped"
+    return state
+
+
+def is_ready(app: FastAPI, state: Mapping[str, str]) -> bool:
+    """Whether all are ``ok``. A background part that fails does not take an API out of service that still answers."""
+    asked = state.keys() - {"parts"} if app.state.background.is_beside_api else state.keys()
+    return all(state[name] == "ok" for name in asked)
+
+
+def health_routes(apps: Sequence[FastAPI]) -> list[BaseRoute]:
+    """The routes for all ``apps`` of this process. ``/readyz`` succeeds if all of them are ready."""
+
+    async def livez(_: Request) -> Response:
+        return JSONResponse({"status": "ok"})
+
+    async def readyz(_: Request) -> Response:
+        states = {app.state.service.name: await readiness(app) for app in apps}
+        ready = all(is_ready(app, states[app.state.service.name]) for app in apps)
+        return JSONResponse(
+            {"status": "ok" if ready else "unavailable", "services": states},
+            status_code=200 if ready else 503,
+        )
+
+    async def metrics(_: Request) -> Response:
+        parts = [await app.state.metrics.exposition() for app in apps]
+        parts.append(process_exposition())
+        return Response(_merged(parts), media_type=CONTENT_TYPE_LATEST)
+
+    return [
+        Route("/livez", livez, name="livez"),
+        Route("/readyz", readyz, name="readyz"),
+        Route("/metrics", metrics, name="metrics"),
+    ]
+
+
+def _merged(expositions: Sequence[bytes]) -> bytes:
+    """Merge the metrics of several services. The format allows only one HELP and one TYPE line per metric."""
+    families: dict[str, list[str]] = {}
+    for exposition in expositions:
+        samples: list[str] = []
+        for line in exposition.decode().splitlines():
+            if line.startswith("# HELP"):
+                samples = families.setdefault(line, [])
+            elif line.startswith("# TYPE"):
+                if line not in samples:
+                    samples.append(line)
+            else:
+                samples.append(line)
+    return "".join(
+        f"{help_line}\n" + "".join(f"{line}\n" for line in lines)
+        for help_line, lines in families.items()
+    ).encode()

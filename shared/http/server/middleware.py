@@ -1,0 +1,184 @@
+"""The outermost ASGI middleware: request ids, access log, metrics, CORS, security headers, unhandled exceptions."""
+
+import re
+import time
+from collections.abc import Sequence
+
+from fastapi import FastAPI
+from starlette.datastructures import Headers
+from starlette.middleware.cors import CORSMiddleware
+from starlette.middleware.gzip import DEFAULT_EXCLUDED_CONTENT_TYPES, GZipMiddleware
+from starlette.requests import ClientDisconnect, Request
+from starlette.responses import PlainTextResponse
+from starlette.types import ASGIApp, Message, Receive, Scope, Send
+
+from shared.http.access import MEMBER_HEADER
+from shared.http.access_log import AccessLogEntry
+from shared.http.etags import FOR_EVERYONE, name_encoding
+from shared.http.problems import HeadersTooLarge, Unavailable, problem, refusal_for
+from shared.http.server.metrics import Metrics
+from shared.kernel.errors import Refusal
+from shared.kernel.ids import new_id
+from shared.logs import get_logger, origin
+from shared.settings import SuiteSettings
+from shared.tracing import end_span, start_span
+
+log = get_logger("gongyue.access")
+
+CLIENT_GONE = 499
+GZIP_LEVEL = 4  # three times as fast as the default of 9, for files that are a few percent larger
+COMPRESSED_ALREADY = (
+    *DEFAULT_EXCLUDED_CONTENT_TYPES,
+    "application/pdf",
+    "application/octet-stream",
+)
+
+HEADER_FIELDS, HEADER_BYTES = 100, 16 * 1024
+
+_REQUEST_ID = re.compile(r"^[A-Za-z0-9._-]{1,64}$")
+_TRACEPARENT = re.compile(r"^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}$")
+_SECURITY_HEADERS = (
+    (b"x-content-type-options", b"nosniff"),
+    (b"referrer-policy", b"no-referrer"),
+    (b"x-frame-options", b"DENY"),
+    # Pages of all origins can read what needs no token. A browser sends a token only after `_allowing` has allowed it.
+    (b"access-control-allow-origin", b"*"),
+    (
+        b"access-control-expose-headers",
+        b"ETag, Location, Idempotency-Replayed, Retry-After, Gongyue-Ignored",
+    ),
+)
+_ORIGIN_REFUSED = "Disallowed CORS origin. The operator allows origins in GONGYUE_ALLOWED_ORIGINS."
+_ALLOWED_METHODS = ("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE")
+_ALLOWED_HEADERS = (
+    "Authorization",
+    "Content-Type",
+    "Idempotency-Key",
+    "If-Match",
+    "If-None-Match",
+    MEMBER_HEADER,
+)
+
+
+class RecordingMiddleware:
+    """Assigns each request an id, which is added to its logs and events. Logs and counts each request when it ends.
+
+    Pages on the ``allowed_origins`` can send tokens to the API.
+    """
+
+    def __init__(
+        self,
+        app: ASGIApp,
+        *,
+        metrics: Metrics,
+        app_for_problems: ASGIApp,
+        allowed_origins: Sequence[str],
+    ) -> None:
+        self._app = app
+        self._cors = CORSMiddleware(
+            app,
+            allow_origins=allowed_origins,
+            allow_methods=_ALLOWED_METHODS,
+            allow_headers=_ALLOWED_HEADERS,
+        )
+        self._metrics = metrics
+        self._app_for_problems = app_for_problems
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        if scope["type"] != "http":
+            await self._app(scope, receive, send)
+            return
+        headers = dict(scope["headers"])
+        if scope["method"] == "OPTIONS" and b"access-control-request-method" in headers:
+            await self._allowing(Headers(scope=scope))(scope, receive, send)
+            return
+        given = headers.get(b"x-request-id", b"").decode("latin-1")
+        current = given if _REQUEST_ID.match(given) else new_id("req")
+        trace = headers.get(b"traceparent", b"").decode("latin-1")
+        span, trace_to_pass = start_span(
+            trace if _TRACEPARENT.match(trace) else None, is_request=True
+        )
+        record = scope["gongyue.record"] = AccessLogEntry()
+        started = time.perf_counter()
+        has_begun = False
+
+        async def sending(message: Message) -> None:
+            nonlocal has_begun
+            if message["type"] == "http.response.start":
+                has_begun = True
+                record.status = message["status"]
+                extra = [*_SECURITY_HEADERS]
+                is_for_everyone = (b"cache-control", FOR_EVERYONE.encode()) in message["headers"]
+                if not record.unrecorded and not is_for_everyone:
+                    extra.append((b"x-request-id", current.encode()))
+                message["headers"] = [*name_encoding(message["headers"]), *extra]
+            await send(message)
+
+        with origin(current, trace_to_pass):
+            try:
+                if _is_too_large(scope["headers"]):
+                    await self._problem(scope, HeadersTooLarge())(scope, receive, sending)
+                else:
+                    await self._app(scope, receive, sending)
+            except ClientDisconnect:
+                record.status = CLIENT_GONE
+            except Exception as fault:
+                refusal = refusal_for(fault)
+                self._log_fault(scope["method"], record, fault, refusal)
+                if has_begun:
+                    raise
+                await self._problem(scope, refusal)(scope, receive, sending)
+            finally:
+                self._record(scope["method"], record, time.perf_counter() - started)
+                if record.is_noted:
+                    name, status = f"{scope['method']} {record.route}", record.status
+                    end_span(span, name, {"http.response.status_code": status})
+
+    def _allowing(self, asked: Headers) -> ASGIApp:
+        """The answer to a browser that asks before it sends a request. A refusal names the setting."""
+        if self._cors.is_allowed_origin(asked.get("origin", "")):
+            return self._cors.preflight_response(asked)
+        return PlainTextResponse(_ORIGIN_REFUSED, 400)
+
+    def _problem(self, scope: Scope, refusal: Refusal) -> ASGIApp:
+        return problem(Request({**scope, "app": self._app_for_problems}), refusal)
+
+    def _log_fault(
+        self, method: str, record: AccessLogEntry, fault: Exception, refusal: Refusal
+    ) -> None:
+        if record.unrecorded:
+            return
+        if isinstance(refusal, Unavailable):
+            log.warning("unavailable", route=record.route, fault=type(fault).__name__)
+        else:
+            log.error("request_failed", route=record.route, method=method, exc_info=fault)
+
+    def _record(self, method: str, record: AccessLogEntry, seconds: float) -> None:
+        if not record.is_noted:
+            return
+        self._metrics.request(method, record.route, record.status, seconds)
+        log.info(
+            "request",
+            method=method,
+            route=record.route,
+            status=record.status,
+            milliseconds=round(seconds * 1000, 1),
+        )
+
+
+def _is_too_large(headers: Sequence[tuple[bytes, bytes]]) -> bool:
+    size = sum(len(name) + len(value) for name, value in headers)
+    return len(headers) > HEADER_FIELDS or size > HEADER_BYTES
+
+
+def add_middleware(app: FastAPI, suite: SuiteSettings) -> None:
+    """Compress the answers of ``app``, and put ``RecordingMiddleware`` around it."""
+    app.add_middleware(
+        GZipMiddleware, compresslevel=GZIP_LEVEL, exclude_content_types=COMPRESSED_ALREADY
+    )
+    app.add_middleware(
+        RecordingMiddleware,
+        metrics=app.state.metrics,
+        app_for_problems=app,
+        allowed_origins=suite.origins,
+    )

@@ -1,0 +1,26 @@
+"""House rules change with any text of the convention, and without one the page leads to its import."""
+
+import pytest
+
+from shared.kernel.actor import Role
+from tests.e2e.scenarios.portal.test_house_rules_and_trial_pages import change_rule
+from tests.support.postgres import TestPostgres
+from tests.support.reader import Reader, main_of
+from tests.support.topologies import embedded
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+
+async def test_a_house_rule_needs_a_text_but_not_the_article_that_it_cites(
+    postgres: TestPostgres,
+) -> None:
+    async with embedded(postgres) as suite:
+        secretary = Reader(suite, "s", Role.SECRETARY)
+        page = await secretary.html("/rulebook?rule=holidays.CN")
+        assert 'href="/en/convention?do=imports"' in page
+        assert "<form" not in page
+        text = {"text": "第一章 总则\n第一条 甲。\n第二条 乙。", "title.zh": "公约"}
+        await secretary.send("/convention?do=imports", "POST convention/imports", **text)
+        assert "Import the text first" not in await secretary.text("/rulebook")
+        sent = await change_rule(secretary, "holidays.CN", days=1)
+        assert sent.status_code == 303, main_of(sent)

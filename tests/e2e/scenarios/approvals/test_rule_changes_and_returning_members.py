@@ -1,0 +1,169 @@
+"""No officer changes rules, replaces the text or brings back a unit alone. Who acts for a unit is not the second one in its affairs."""
+
+from datetime import date, timedelta
+from typing import Any
+
+import pytest
+
+from deploy.demo.caller import Caller, path_of
+from shared.kernel.actor import Role
+from tests.support.association import Story, association
+from tests.support.eventually import eventually
+from tests.support.reader import Reader, page_of
+from tests.support.topologies import Suite
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+A, B = range(2)
+MEANING = {"provision_id": "art_18", "text": {"zh": "内部分工。"}, "reasons": {"zh": "工作需要。"}}
+EVIDENCE = {"evidence": "登记机关公告"}
+
+
+def saying(key: str, **value: Any) -> dict[str, Any]:
+    return {**MEANING, "rule_changes": [{"key": key, "value": value}]}
+
+
+def officers_needed(count: int) -> dict[str, Any]:
+    return saying("organ.four_eyes", numerator=count, denominator=2, of="officers")
+
+
+async def rule(story: Story, key: str) -> Any:
+    entries = (await story.public().get("/v1/rulebook"))["entries"]
+    return next(entry["value"] for entry in entries if entry["key"] == key)
+
+
+async def heard(reader: Caller, kind: str, count: int, about: str = "") -> list[str]:
+    """The English titles and texts of the latest notices of a kind, the oldest first, once there are ``count``."""
+
+    async def found() -> list[Any]:
+        notices = await reader.pages("/v1/inbox")
+        return [n for n in notices if n["kind"].startswith(kind) and about in n["title"]["en"]]
+
+    async def are_there() -> bool:
+        return len(await found()) >= count
+
+    await eventually(are_there)
+    whole = [await reader.get(path_of(notice)) for notice in reversed(await found())]
+    return [f"{notice['title']['en']}\n{notice['body']['en']}" for notice in whole]
+
+
+async def test_a_house_rule_changes_when_two_agree_and_members_read_both_values(
+    suite: Suite,
+) -> None:
+    async with association(suite, 1) as story:
+        secretary, key = story.holder(Role.SECRETARY), "dispute.answer_term"
+        kept = await secretary.post("/v1/interpretations", saying(key, days=20), expect=409)
+        assert kept["code"] == "awaits_second_officer"
+        await secretary.agree(kept, expect=403)
+        assert (await rule(story, key))["days"] == 30
+        second = Reader(suite, "second", Role.REGISTRAR)
+        page = await second.text(page_of(kept))
+        assert all(words in page for words in ("Answer to the dispute", "30 days", "20 days"))
+
+        await second.api.agree(kept)
+        assert (await rule(story, key))["days"] == 20
+        (notice,) = await heard(story.unit(A), "amendments.rules.", 1)
+        assert "Answer to the dispute (Art. 21): “30 days” becomes “20 days”" in notice
+
+
+async def test_the_rule_of_two_ends_in_public_after_ten_days_that_nothing_cuts_short(
+    suite: Suite,
+) -> None:
+    async with association(suite, 1) as story:
+        secretary, second = story.holder(Role.SECRETARY), story.holder(Role.REGISTRAR)
+        today = date.fromisoformat((await secretary.get("/v1/register"))["as_of"])
+        early = {"effective_on": f"{today + timedelta(days=9)}"}
+        refused = await secretary.post("/v1/interpretations", officers_needed(1) | early, 409)
+        assert refused["earliest_on"] == f"{today + timedelta(days=10)}"
+        kept = await secretary.post("/v1/interpretations", officers_needed(1), expect=409)
+        (entered,) = await heard(story.unit(A), "amendments.rules.", 1)
+        assert entered.startswith("Rules may change")
+        await second.agree(kept)
+        _, decided = await heard(story.unit(A), "amendments.rules.", 2)
+        assert decided.startswith(f"Rules change on {refused['earliest_on']}")
+        assert "One officer alone can then decide" in decided
+
+        other = saying("inspection.answer_term", days=35)
+        await second.agree(await secretary.post("/v1/interpretations", other, expect=409))
+        await suite.advance(9)
+        assert (await rule(story, "organ.four_eyes"))["numerator"] == 2
+        await suite.advance(1)
+        assert (await rule(story, "organ.four_eyes"))["numerator"] == 1
+
+        await secretary.post("/v1/interpretations", officers_needed(2), expect=201)
+        *_, restored = await heard(story.unit(A), "amendments.rules.", 4)
+        assert "“no” becomes “yes”" in restored
+
+
+async def test_nobody_brings_back_a_unit_alone_or_for_themselves(suite: Suite) -> None:
+    async with association(suite, 1) as story:
+        first, unit = (
+            story.holder(Role.REGISTRAR),
+            await story.public().get(f"/v1/members/{story.units[A]}"),
+        )
+        await story.unit(A).post(f"{path_of(unit)}/withdrawal")
+        names = {key: unit[key] for key in ("legal_name_zh", "legal_name_en", "sectors")}
+        person = {"legal_representative": "张磊", "contact_email": "x@free.example"}
+        body = {"identifier": unit["identifier"], "accepts_rules": True}
+        applied = await story.as_("stranger").post(
+            "/v1/applications", {**body, "particulars": {**names, **person}}, expect=201
+        )
+        kept = await first.act(applied, "approval", expect=409)
+        assert (await first.get(path_of(applied)))["status"] == "submitted"
+        second = Reader(suite, "second", Role.REGISTRAR)
+        assert "x@free.example" in await second.text(page_of(kept))
+        for concerned in ("stranger", f"dev:{unit['id']}"):
+            refused = await story.as_(concerned, Role.REGISTRAR).agree(kept, expect=403)
+            assert refused["code"] == "officer_is_concerned"
+
+        await second.api.agree(kept)
+        signer = {
+            "name": "王强",
+            "subject": {"sub": "second"},
+            "valid_from": "2026-01-01T00:00:00Z",
+        }
+        refused = await story.as_("stranger").act(applied, "mandate", signer, expect=403)
+        assert refused["code"] == "handled_by_representative"
+        signed = await story.as_("stranger").act(applied, "instrument")
+        assert signed["member_id"] == unit["id"]
+
+
+async def test_registrars_hear_of_released_acts_and_none_agrees_for_their_own_unit(
+    suite: Suite,
+) -> None:
+    async with association(suite, 2) as story:
+        first, second = story.holder(Role.REGISTRAR), story.as_("second", Role.REGISTRAR)
+        own, successor = (story.as_(f"dev:{id}", Role.REGISTRAR) for id in story.units)
+        unit = await first.get(f"/v1/members/{story.units[A]}")
+        await first.act(unit, "correction", {"member_since": "2002-03-26", **EVIDENCE})
+        (mandate,) = await first.pages(f"{path_of(unit)}/representatives")
+        await first.act(mandate, "revocation", EVIDENCE)
+        code = await first.post(f"{path_of(unit)}/claim-code", {"reasons": "已离职。"}, expect=201)
+        batch = await first.get(f"/v1/claim-codes/{code['batch_id']}")
+        await first.act(unit, "merger", {"successor_member_id": story.units[B], **EVIDENCE})
+        ending, *_ = await first.pages("/v1/endings")
+        waiting = (
+            (unit, "correction-confirmation", None, own),
+            (batch, "release", None, own),
+            (ending, "confirmation", None, successor),
+            (mandate, "revocation", EVIDENCE, own),
+        )
+        paths = {path_of(thing) for thing, *_ in waiting}
+
+        async def due_for(registrar: Caller) -> set[str]:
+            agenda = await registrar.get("/v1/membership-agenda?overdue=true&mine=true")
+            return paths & {path_of(due) for due in agenda["items"]}
+
+        assert [await due_for(one) for one in (first, own, second)] == [set(), set(), paths]
+        assert len(await heard(second, "membership.entry.", 4, unit["legal_name_en"])) == 4
+        page = await Reader(suite, "second", Role.REGISTRAR).text("/agenda")
+        assert page.count(f"A second officer must agree: {unit['legal_name_en']}") == 4
+
+        for thing, action, body, concerned in waiting:
+            seen = await concerned.get(path_of(thing))
+            assert action not in seen["allowed_actions"]
+            assert [one["code"] for one in seen["withheld_actions"]] == ["officer_is_concerned"]
+            refused = await concerned.act(thing, action, body, expect=403)
+            assert refused["code"] == "officer_is_concerned"
+            await second.act(thing, action, body)
+        assert await due_for(second) == set()

@@ -1,0 +1,73 @@
+"""A cancellation takes effect exactly once even if services and the broker crash (Art. 22, 23)."""
+
+import asyncio
+from collections.abc import Awaitable, Callable
+from typing import Any
+
+import pytest
+
+from deploy.demo.caller import path_of
+from shared.kernel.actor import Role
+from tests.support.association import association, with_convention
+from tests.support.broker import RabbitNode
+from tests.support.eventually import eventually
+from tests.support.postgres import TestPostgres
+from tests.support.topologies import separate
+
+A, B = range(2)
+
+
+@pytest.mark.soak
+@pytest.mark.rabbit
+@pytest.mark.timeout(1200)
+async def test_a_cancellation_takes_effect_once_despite_crashes(
+    postgres: TestPostgres, breakable_rabbit: RabbitNode
+) -> None:
+    async with separate(postgres, breakable_rabbit) as suite:
+        await with_convention(suite)
+        async with association(suite, members=2) as story:
+            case, unit = await story.case(B), story.units[B]
+
+            async def amid_kills(act: Callable[[], Awaitable[Any]], *services: str) -> None:
+                """Call ``act``, then kill and restart ``services``."""
+                await act()
+                for service in services:
+                    await suite.kill(service)
+
+            await amid_kills(lambda: story.investigated(case), "cases", "notifications")
+            await story.days(15)
+            await amid_kills(lambda: story.take(2, case, "decider"), "cases")
+            await asyncio.to_thread(breakable_rabbit.kill)
+            decision = {"text": "依第二十三条。", "measure": "cancellation"}
+            await amid_kills(
+                lambda: story.do(story.officer(2), case, "decision", **decision),
+                "cases",
+                "membership",
+            )
+            await asyncio.to_thread(breakable_rabbit.start)
+            await suite.kill("membership")
+
+            async def effects() -> list[Any]:
+                docket = await story.docket(story.officer(3), case)
+                return [e["details"] for e in docket if e["action"] == "effect"]
+
+            assert len(await eventually(effects, within=90)) == 1
+            result = {"text": {"zh": "取消成员资格。"}}
+            await amid_kills(
+                lambda: story.do(story.officer(3), case, "publication", **result), "cases"
+            )
+            await asyncio.to_thread(breakable_rabbit.kill)
+            await suite.kill("notifications")
+            await asyncio.to_thread(breakable_rabbit.start)
+
+            async def circulars() -> list[Any]:
+                return [n for n in await story.inbox(A) if n["number"] == "V-000001"]
+
+            (circular,) = await eventually(circulars, within=90)
+            own = await story.inbox(B)
+            assert [n["issued_at"] <= circular["issued_at"] for n in own] == [True] * len(own)
+            registrar = story.holder(Role.REGISTRAR)
+            periods = (await registrar.get(f"/v1/members/{unit}/history"))["periods"]
+            assert [period["ending"] for period in periods] == ["cancelled"]
+            assert len(await effects()) == 1
+            assert (await story.officer(3).get(path_of(case)))["status"] == "published"

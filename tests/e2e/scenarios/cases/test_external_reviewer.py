@@ -1,0 +1,58 @@
+"""A small office has nobody left for a review, so two officers name a council member. Its calendars are never empty."""
+
+import pytest
+from icalendar import Calendar
+
+from deploy.demo.caller import path_of
+from shared.kernel.actor import Role
+from tests.support.association import association
+from tests.support.eventually import eventually
+from tests.support.reader import Reader, page_of
+from tests.support.topologies import Suite
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+C, D, E = 2, 3, 4
+
+
+async def test_a_council_member_finds_one_case_on_the_home_page_and_reviews_it(
+    suite: Suite,
+) -> None:
+    async with association(suite) as story:
+        other, case = await story.case(D), await story.case(C)
+        await story.decided(case, "circular")
+        await story.do(story.unit(C), case, "reconsideration-request", text="复议。", complete=True)
+        account, page = f"dev:{story.units[E]}", page_of(case)
+        for_unit, council = (
+            Reader.of_unit(suite, story.units[E]),
+            Reader(suite, account, member="none"),
+        )
+        first = Reader(suite, "first", Role.REGISTRAR, Role.CASE_OFFICER)
+        assert f"only_case={case['id']}" in await first.html(page)
+
+        named = {"name": "周理事", "account": account, "only_case": case["id"]}
+        kept = await first.api.ask("POST", "/v1/officers", named)
+        assert page not in await for_unit.html("/")
+        await story.holder(Role.SECRETARY).agree(kept.json())
+
+        async def finds_it() -> bool:
+            return page in await council.html("/")
+
+        await eventually(finds_it)
+        home = await for_unit.html("/")
+        assert 'name="act_for" value="none"' in home
+        assert other["id"] not in home + await council.html("/violation-cases")
+        assert "By Art. 23." in await council.text(page)
+        await council.api.act(case, "assignment", {"capacity": "reviewer", "no_conflict": True})
+        await council.api.act(case, "reconsideration", {"outcome": "confirmed", "text": "维持。"})
+        assert "The case for which you were named" in await council.text("/")
+        await story.do(story.officer(1), case, "publication", text={"zh": "维持。"})
+        assert (await council.api.ask("GET", path_of(case))).status_code == 404
+
+
+async def test_a_calendar_in_which_nothing_is_due_has_an_entry(suite: Suite) -> None:
+    officer = Reader(suite, "idle", Role.BALLOT_OFFICER)
+    made = await officer.send("/agenda", "", calendar="new")
+    address = made.text.partition("<code>")[2].partition("</code>")[0]
+    (entry,) = Calendar.from_ical((await suite.http.get(address)).text).walk("VEVENT")
+    assert entry["summary"] == "Nothing is due"

@@ -1,0 +1,146 @@
+"""The agenda is true: what it lists for the next 90 days is exactly what happens if nobody acts."""
+
+import re
+from datetime import UTC, datetime, timedelta
+from typing import Any
+
+import pytest
+
+from deploy.demo.association import TEXT
+from deploy.demo.caller import Caller, path_of
+from shared.kernel.actor import Role
+from tests.support.association import Story, association
+from tests.support.topologies import Suite
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+A, B, C, D, E = range(5)
+MEMBERS = 12  # one of them cannot call a ballot alone
+LATE = timedelta(seconds=30)  # how long the timers and the events of a slow machine take
+
+Act = tuple[str, str, datetime]
+"""The path of the object, what happened to it, and when."""
+
+OF_NOTICES = {
+    "opened": "opening",
+    "decided": "close",
+    "ended": "lapse",
+    "reminder_due": "reminder",
+    "promulgation_due": "reminder",
+    "promulgation_overdue": "promulgation",
+}
+
+
+async def test_the_next_90_days_are_as_listed_if_nobody_acts(suite: Suite) -> None:
+    async with association(suite, MEMBERS) as story:
+        matters = await begin_everything(story)
+        readers = [story.holder(Role.SECRETARY), story.officer(1), story.mediator(1)]
+        readers += [story.unit(place) for place in range(MEMBERS)]
+        began = datetime.fromisoformat((await readers[0].get("/v1/test-clock"))["now"])
+        until, listed = await listed_for(readers)
+        await story.days(91)
+        happened = await entries_of(story, matters, began) | await notices_of(story, began)
+        happened = {act for act in happened if act[2] < until + LATE}
+        assert len(listed) > 20
+        assert unmatched(happened, listed) == set()
+        assert unmatched(listed, happened) == set()
+
+
+async def begin_everything(story: Story) -> list[dict[str, Any]]:
+    """One matter in each stage that has a deadline, and a proposal in each stage of a ballot.
+
+    Returns the matters.
+    """
+    secretary, decider = story.holder(Role.SECRETARY), story.officer(2)
+    adopted = await propose(story, secretary, "art_5")
+    await story.days(16)
+    for place in range(MEMBERS):
+        vote = {"choice": "for"}
+        await story.unit(place).ask("PUT", f"/v1/{adopted}/vote", vote, expect=200)
+    decided = await story.investigated(await story.case(C))
+    await propose(story, secretary, "art_6")
+    heard = await story.investigated(await story.case(D))
+    await story.take(2, decided, "decider")
+    await story.do(decider, decided, "decision", text="依第二十三条。", measure="circular")
+    await propose(story, secretary, "art_7")
+    await propose(story, story.unit(A), "art_8")
+    served = await story.case(E)
+    await story.take(1, served, "investigator")
+    await story.do(story.officer(1), served, "service", text="请陈述意见。")
+    report, refused = await story.report(A, B), await story.report(A, C)
+    await story.do(story.officer(1), refused, "refusal", text="证据不足。")
+    talks, mediated = await story.dispute(A, B), await story.dispute(A, C)
+    for place in (A, C):
+        await story.do(story.unit(place), mediated, "mediation-consent")
+    asked = {"text": "请自查。", "provisions": ["art_13"], "audience": {"kind": "all"}}
+    inspection = await story.officer(1).post("/v1/inspections", asked, expect=201)
+    others = await story.case(B), report, refused, talks, mediated, inspection
+    return [decided, heard, served, *others]
+
+
+async def propose(story: Story, caller: Caller, provision: str) -> str:
+    """The path of a new proposal."""
+    base = (await caller.get("/v1/convention"))["version"]["version"]
+    draft = {
+        "base_version": base,
+        "changes": [{"kind": "replace", "id": provision, "texts": {"zh": "新的条文。"}}],
+        "title": {"zh": f"修改{provision}"},
+        "reasons": {"zh": TEXT},
+    }
+    return f"proposals/{(await caller.post('/v1/proposals', draft, expect=201))['id']}"
+
+
+async def listed_for(readers: list[Caller]) -> tuple[datetime, set[Act]]:
+    """The end of the agendas, and everything that at least one of ``readers`` sees on its own."""
+    until, listed = datetime.max.replace(tzinfo=UTC), set[Act]()
+    for reader in readers:
+        for service in ("cases", "amendments"):
+            answer = await reader.ask("GET", f"/v1/{service}-agenda?days=90")
+            if answer.status_code == 404:
+                continue
+            agenda = answer.json()
+            until = datetime.fromisoformat(agenda["until"])
+            for due in agenda["items"]:
+                path = re.sub(r".*/v1/", "", due["url"])
+                acts = [(due["then"] or "overdue", due["ends_at"])]
+                if due["rule"] in ("violation.objection_term", "violation.reconsideration_term"):
+                    acts = []  # nothing happens: only the chance to act is over
+                acts += [("reminder", at) for at in due["reminders"]]
+                listed |= {(path, what, datetime.fromisoformat(at)) for what, at in acts}
+    return until, {act for act in listed if act[2] <= until}
+
+
+async def entries_of(story: Story, matters: list[dict[str, Any]], began: datetime) -> set[Act]:
+    """The docket entries that the service itself has made since ``began``."""
+    found = set[Act]()
+    for matter in matters:
+        for caller in (story.officer(1), *map(story.unit, (A, B, C, D, E))):
+            answer = await caller.ask("GET", f"{path_of(matter)}/docket?limit=200")
+            for entry in answer.json()["items"] if answer.status_code == 200 else ():
+                at = datetime.fromisoformat(entry["entered_at"])
+                if entry["capacity"] is None and at > began:
+                    found.add((path_of(matter).removeprefix("/v1/"), entry["action"], at))
+    return found
+
+
+async def notices_of(story: Story, began: datetime) -> set[Act]:
+    """What the members and the secretary were told about proposals since ``began``."""
+    found = set[Act]()
+    for reader in (story.unit(A), story.holder(Role.SECRETARY)):
+        for notice in (await reader.get("/v1/inbox?limit=200"))["items"]:
+            at = datetime.fromisoformat(notice["issued_at"])
+            _, about, what, *_ = notice["kind"].split(".")
+            if about == "proposal" and at > began:
+                path = re.sub(r".*/v1/", "", notice["link"])
+                found.add((path, OF_NOTICES[what], at))
+    return found
+
+
+def unmatched(acts: set[Act], others: set[Act]) -> set[Act]:
+    """Those of ``acts`` without one of ``others`` at the same time."""
+    return {a for a in acts if not any(same(a, b) for b in others)}
+
+
+def same(a: Act, b: Act) -> bool:
+    """True for the same act. Timers and events take some seconds."""
+    return a[:2] == b[:2] and abs(a[2] - b[2]) < LATE

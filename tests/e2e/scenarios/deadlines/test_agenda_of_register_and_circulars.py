@@ -1,0 +1,148 @@
+"""The agendas of the register and of circulars are true, too: what they list happens if nobody acts, and nothing else."""
+
+import re
+from datetime import UTC, datetime, timedelta
+from typing import Any
+
+import pytest
+
+from deploy.demo.caller import Caller, path_of
+from shared.kernel.actor import Role
+from tests.e2e.scenarios.deadlines.test_agenda_of_cases_and_ballots import Act, unmatched
+from tests.support.association import Story, association
+from tests.support.topologies import Suite
+from tests.support.world import completed
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+LEAVES, ENDS, RENAMED, STAYS = range(4)
+IDENTIFIERS = "91110108QTY458N227", "91110108K8PBRNYTP7"
+AGENDAS = "membership-agenda", "notifications-agenda"
+
+
+async def test_the_register_and_circulars_do_what_is_listed_if_nobody_acts(suite: Suite) -> None:
+    async with association(suite, 4) as story:
+        applications, circulars = await begin_everything(story)
+        readers = [story.holder(Role.REGISTRAR), story.holder(Role.SECRETARY), story.person()]
+        readers += map(story.unit, range(4))
+        began = await now_of(story)
+        until, listed = await listed_for(readers)
+        await story.days(91)
+        happened = {
+            *await changes_of(story, applications, circulars),
+            *await reminders_of(story, began),
+        }
+        happened = {act for act in happened if began < act[2] <= until}
+        assert unmatched(happened, listed) == set()
+        assert unmatched(listed, happened) == set()
+        assert {what for _, what, _ in listed} == {
+            "closing",
+            "end_of_membership",
+            "particulars",
+            "bulletin",
+            "issue",
+            "reminder",
+        }
+
+
+async def now_of(story: Story) -> datetime:
+    return datetime.fromisoformat((await story.person().get("/v1/test-clock"))["now"])
+
+
+async def begin_everything(story: Story) -> tuple[list[Any], list[Any]]:
+    """Everything that the two services do by themselves one day. Returns the applications and the circulars."""
+    registrar, secretary = story.holder(Role.REGISTRAR), story.holder(Role.SECRETARY)
+    today = (await now_of(story)).date()
+    applications = []
+    for identifier in IDENTIFIERS:
+        body = {**completed(f"person-{story.units[0]}"), "identifier": identifier}
+        applications.append(await story.person().post("/v1/applications", body, expect=201))
+    await registrar.post(f"{path_of(applications[0])}/approval", headers={"If-Match": "*"})
+
+    leaving = {"effective_on": str(today + timedelta(days=40))}
+    member = f"/v1/members/{story.units[LEAVES]}"
+    await story.unit(LEAVES).post(f"{member}/withdrawal", leaving, headers={"If-Match": "*"})
+    ended = f"/v1/members/{story.units[ENDS]}"
+    shown = await registrar.post(
+        f"{ended}/dissolution", {"evidence": "2026-118"}, headers={"If-Match": "*"}
+    )
+    (announced,) = shown["details"]["announced_endings"]
+    second = story.as_("another registrar", Role.REGISTRAR)
+    await second.post(f"/v1/endings/{announced['id']}/confirmation")
+    name = {"legal_name_zh": "北京更名网络有限公司", "valid_from": str(today + timedelta(days=50))}
+    path = f"/v1/members/{story.units[RENAMED]}"
+    await registrar.ask("PATCH", path, name, headers={"If-Match": "*"}, expect=200)
+
+    circulars = []
+    for act, body in (
+        ("issue", None),
+        ("scheduling", {"issue_at": (await now_of(story) + timedelta(days=5)).isoformat()}),
+    ):
+        draft = {
+            "category": "regulation",
+            "title": {"zh": "通知"},
+            "body": {"zh": "请执行。"},
+            "audience": {"kind": "all"},
+            "acknowledgement_required": True,
+        }
+        made = await secretary.post("/v1/circulars", draft, expect=201)
+        circulars.append(
+            await secretary.post(f"{path_of(made)}/{act}", body, headers={"If-Match": "*"})
+        )
+    return applications, circulars
+
+
+async def listed_for(readers: list[Caller]) -> tuple[datetime, set[Act]]:
+    """The end of the agendas, and everything that at least one of ``readers`` sees on its own."""
+    until, listed = datetime.max.replace(tzinfo=UTC), set[Act]()
+    for reader in readers:
+        for agenda in AGENDAS:
+            answer = await reader.ask("GET", f"/v1/{agenda}?days=90")
+            if answer.status_code == 404:
+                continue
+            until = datetime.fromisoformat(answer.json()["until"])
+            for due in answer.json()["items"]:
+                path = re.sub(r".*/v1/", "", due["url"])
+                if path.startswith("inbox/"):
+                    path = re.sub(r".*/v1/", "", (await reader.get(f"/v1/{path}"))["link"])
+                acts = [(due["then"], due["ends_at"])] if due["then"] not in (None, "late") else []
+                acts += [("reminder", at) for at in due["reminders"]]
+                listed |= {(path, what, datetime.fromisoformat(at)) for what, at in acts}
+    return until, {act for act in listed if act[2] <= until}
+
+
+async def changes_of(story: Story, applications: list[Any], circulars: list[Any]) -> set[Act]:
+    """When the objects of the story were changed last, which nobody but the services has done."""
+    registrar, secretary = story.holder(Role.REGISTRAR), story.holder(Role.SECRETARY)
+    found = set[Act]()
+    for application in applications:
+        shown = await registrar.get(path_of(application))
+        if shown["status"] == "closed":
+            at = datetime.fromisoformat(shown["updated_at"])
+            found.add((f"applications/{shown['id']}", "closing", at))
+    endings = {e["member_id"]: e["id"] for e in (await registrar.get("/v1/endings"))["items"]}
+    for place, what in (
+        (LEAVES, "end_of_membership"),
+        (ENDS, "end_of_membership"),
+        (RENAMED, "particulars"),
+    ):
+        shown = await registrar.get(f"/v1/members/{story.units[place]}")
+        ending = endings.get(shown["id"])
+        path = f"endings/{ending}" if ending else f"members/{shown['id']}"
+        found.add((path, what, datetime.fromisoformat(shown["updated_at"])))
+    for bulletin in (await registrar.get("/v1/bulletins"))["items"]:
+        found.add(("bulletins", "bulletin", datetime.fromisoformat(bulletin["published_at"])))
+    for circular in circulars:
+        at = datetime.fromisoformat((await secretary.get(path_of(circular)))["issued_at"])
+        found.add((f"circulars/{circular['id']}", "issue", at))
+    return found
+
+
+async def reminders_of(story: Story, began: datetime) -> set[Act]:
+    """The reminders to acknowledge that a unit got."""
+    found = set[Act]()
+    for notice in (await story.unit(STAYS).get("/v1/inbox?limit=200"))["items"]:
+        at = datetime.fromisoformat(notice["issued_at"])
+        if at > began and "acknowledgement_due" in notice["kind"]:
+            found.add((re.sub(r".*/v1/", "", notice["link"]), "reminder", at))
+    return found

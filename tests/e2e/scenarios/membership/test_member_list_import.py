@@ -1,0 +1,290 @@
+"""The office's own member list goes in as it is, and comes out whole."""
+
+import io
+import itertools
+import random
+from collections.abc import Sequence
+from datetime import date
+from typing import Any
+
+import pytest
+from openpyxl import Workbook, load_workbook
+
+from deploy.demo.caller import if_match
+from deploy.demo.member_list import invented_identifier
+from shared.kernel.actor import Role
+from tests.support.association import association
+from tests.support.eventually import eventually
+from tests.support.reader import Reader
+from tests.support.topologies import Suite
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+Row = dict[str, Any]
+NUMBERS = itertools.count(1)
+HEADINGS = {"单位名称": "中文名称", "信用代码": "统一社会信用代码", "地址": "通讯地址"}
+"""The columns that the register calls otherwise."""
+
+
+def a_row() -> Row:
+    n = next(NUMBERS)
+    return {
+        "序号": n,
+        "单位名称": f"青禾第{n}号科技有限公司",
+        "信用代码": invented_identifier(random.Random(n)),
+        "会内职务": "副会长；标准工作组",
+        "法定代表人": "张磊" if n % 2 else None,
+        "联系人": f"王芳{n}号",
+        "职务": "办公室主任",
+        "联系电话": "010-62345678",
+        "手机": 13800000000 + n,
+        "传真": "+86 10 6234 5679",
+        "地址": f"北京市海淀区示例路{n}号\n三层",
+        "邮编": "010020",
+        "网址": "https://unit.example",
+        "会费（元）": 500.5,
+        "缴费日期": date(2025, 3, 9),
+        "第二联系人": "李娜" if n % 2 else None,
+        "会员证号 No.": "open",
+        "备注": '送27"显示器 <b>一台</b>',
+    }
+
+
+def workbook(rows: Sequence[Row]) -> bytes:
+    book, out = Workbook(), io.BytesIO()
+    for line in (["会员名单"], list(rows[0]), *(list(row.values()) for row in rows)):
+        book.worksheets[0].append(line)
+    book.save(out)
+    return out.getvalue()
+
+
+def registrar_of(suite: Suite) -> Reader:
+    return Reader(suite, "registrar", Role.REGISTRAR)
+
+
+async def imported(suite: Suite, file: bytes, status: str = "done", **fields: str) -> str:
+    """Send a list with the form of the page. Returns the path of its report."""
+    registrar = registrar_of(suite)
+    sent = await registrar.upload("/imports", "POST imports", file, with_extras="true", **fields)
+    assert sent.status_code == 303, sent.text
+    path = sent.headers["location"].removeprefix("/en")
+
+    async def is_finished() -> bool:
+        return bool((await registrar.api.get(f"/v1{path}"))["finished_at"])
+
+    await eventually(is_finished)
+    assert (await registrar.api.get(f"/v1{path}"))["status"] == status, await registrar.text(path)
+    return path
+
+
+async def member_of(suite: Suite, row: Row) -> Row:
+    found: Row = await registrar_of(suite).api.get(f"/v1/members?q={row['信用代码']}")
+    return dict(found["items"][0])
+
+
+async def a_member(suite: Suite, **cells: Any) -> tuple[Row, str]:
+    """A new member's row, and the path of its page."""
+    row = a_row() | cells
+    await imported(suite, workbook([row]))
+    return row, f"/members/{(await member_of(suite, row))['id']}"
+
+
+async def downloaded(reader: Reader, address: str) -> list[Row]:
+    header, *lines = load_workbook(io.BytesIO(await reader.file(address))).worksheets[0].values
+    return [dict(zip(map(str, header), line, strict=True)) for line in lines]
+
+
+async def change(reader: Reader, path: str, act: str, **fields: Any) -> None:
+    etag = if_match(await reader.api.get(f"/v1{path}"))["If-Match"]
+    await reader.done(path, act, etag=etag, **fields)
+
+
+async def test_a_workbook_with_18_columns_and_with_gaps_comes_out_with_every_cell(
+    suite: Suite,
+) -> None:
+    registrar, rows = registrar_of(suite), [a_row() for _ in range(4)]
+    page = await registrar.html("/imports")
+    assert 'name="with_extras" value="true" checked' in page
+    assert "gsxt.gov.cn" in page
+    report = await imported(suite, workbook(rows), sector="product_maker", acceded_on="2019-05-06")
+    assert (await registrar.api.get(f"/v1{report}"))["left_out"] == ["1: 会员名单"]
+    assert "Line 1: 会员名单" in await registrar.text(report)
+    assert "openxmlformats" not in await registrar.text(report)
+    out = {r["中文名称"]: r for r in await downloaded(registrar, "/zh/sheets/members.xlsx")}
+    for row in rows:
+        back = out[row["单位名称"]]
+        cells = {name: str(back[HEADINGS.get(name, name)] or "") for name in row}
+        assert cells == {name: str(cell or "") for name, cell in row.items()}
+        typed = [back[name] for name in ("序号", "会费（元）", "手机", "邮编")]
+        assert typed == [row["序号"], 500.5, str(row["手机"]), "010020"]
+        assert back["加入日期"] == "2019-05-06"
+    own = ["序号", "职务", "手机", "传真", "邮编", "网址", "会费（元）", "缴费日期"]
+    assert [name for name in out[rows[0]["单位名称"]] if name in own] == own
+    assert (await member_of(suite, rows[0]))["sectors"] == ["product_maker"]
+    for address in ("/zh/sheets/members.xlsx", "/en/sheets/members.csv", "/files/members.csv"):
+        again = await imported(suite, await registrar.file(address), has_changes="true")
+        assert (await registrar.api.get(f"/v1{again}/rows"))["items"] == []
+        read = (await registrar.api.get(f"/v1{again}"))["columns"]
+        assert read.keys() >= {"group", "contact_phone", "contact_email"}
+
+
+async def test_officers_see_and_find_all_the_unit_a_part_and_the_public_nothing(
+    suite: Suite,
+) -> None:
+    row, path = await a_member(suite, 备注="拖欠会费")
+    secretary, public = Reader(suite, "secretary", Role.SECRETARY), Reader(suite)
+    page = await secretary.text(path, "zh")
+    assert all(text in page for text in ("拖欠会费", "会员证号 No.open", row["联系人"]))
+    assert path in await secretary.html("/members?q=拖欠")
+    own = await Reader.of_unit(suite, path.rpartition("/")[2]).text(path)
+    assert [text in own for text in (row["联系人"], "副会长", "拖欠", "主任")] == [1, 1, 0, 0]
+    for other in (public, Reader(suite, "mediator", Role.MEDIATOR)):
+        assert (await other.api.get(f"/v1{path}"))["extras"] is None
+        assert (await other.api.get("/v1/members?q=拖欠"))["total"] == 0
+    await public.api.get("/v1/members?lacks=anything", expect=403)
+    for address in ("/files/members.csv", "/zh/sheets/members.csv"):
+        file = (await public.file(address)).decode()
+        assert not any(text in file for text in ("extras", "联系人", "王芳"))
+    header = (await registrar_of(suite).file("/files/members.csv")).decode().split()[0]
+    assert all(name.startswith("extras_") for name in header.split(",")[-5:])
+
+
+async def test_the_registrar_edits_them_on_the_page_of_the_member(suite: Suite) -> None:
+    registrar, (row, path) = registrar_of(suite), await a_member(suite)
+    act = f"PUT {path[1:]}/extras"
+    form = await registrar.html(f"{path}?do={act}")
+    assert all(text in form for text in (row["联系人"], 'value="邮编"', "010020"))
+    await change(
+        registrar, path, act, function="理事", **{"others.0.column": "微信", "others.0.text": "qh"}
+    )
+    assert (await member_of(suite, row))["extras"] == {
+        **dict.fromkeys(("contact_person", "postal_address", "remark")),
+        "function": "理事",
+        "others": [{"column": "微信", "text": "qh"}],
+    }
+
+
+async def test_an_older_list_deletes_nothing_and_does_not_overrule_the_unit(suite: Suite) -> None:
+    registrar, (row, path) = registrar_of(suite), await a_member(suite)
+    unit = Reader.of_unit(suite, path.rpartition("/")[2])
+    await change(unit, path, f"PATCH {path[1:]}", contact_person="赵新")
+    report = await imported(suite, workbook([row]), has_changes="true")
+    said = await registrar.text(report)
+    assert all(text in said for text in ("entered something else itself", "赵新", row["联系人"]))
+    gaps = dict.fromkeys(("联系人", "备注", "联系电话")) | {"会内职务": "会长"}
+    await imported(suite, workbook([row | gaps]), has_changes="true")
+    member = await member_of(suite, row)
+    kept = [member["extras"][name] for name in ("contact_person", "remark", "function")]
+    assert (kept, member["contact"]["contact_phone"]) == (
+        ["赵新", row["备注"], "会长"],
+        row["联系电话"],
+    )
+
+    (back,) = await downloaded(registrar, f"/zh/sheets/members.xlsx?q={row['信用代码']}")
+    await imported(suite, workbook([back | {"联系人": "钱进", "备注": None}]), has_changes="true")
+    extras = (await member_of(suite, row))["extras"]
+    assert (extras["contact_person"], extras["remark"]) == ("钱进", None)
+
+
+async def test_an_older_list_does_not_replace_the_number_that_the_unit_entered(
+    suite: Suite,
+) -> None:
+    row, path = await a_member(suite)
+    await imported(suite, workbook([row | {"联系电话": "010-61111111"}]), has_changes="true")
+    unit = Reader.of_unit(suite, path.rpartition("/")[2])
+    await change(unit, path, f"PATCH {path[1:]}", contact_phone="010-69999999")
+    report = await imported(suite, workbook([row]), has_changes="true")
+    said = await registrar_of(suite).text(report)
+    assert all(text in said for text in ("the list may be older", "010-69999999", row["联系电话"]))
+    seen = report.rpartition("/")[2]
+    assert f"/en/imports?seen={seen}" in await registrar_of(suite).html(report)
+    assert f'name="seen" value="{seen}"' in await registrar_of(suite).html(f"/imports?seen={seen}")
+    await imported(suite, workbook([row]), has_changes="true", seen=seen)
+    assert (await member_of(suite, row))["contact"]["contact_phone"] == row["联系电话"]
+
+
+async def test_twenty_units_join_in_an_open_ballot_with_one_notice_and_no_vote(
+    suite: Suite,
+) -> None:
+    async with association(suite, 2) as story:
+        secretary = story.holder(Role.SECRETARY)
+        words = {"title": {"zh": "修改"}, "reasons": {"zh": "更为清楚。"}, "base_version": 1}
+        changes = [{"kind": "replace", "id": "art_5", "texts": {"zh": "新条文。"}}]
+        proposal = await secretary.post("/v1/proposals", words | {"changes": changes}, expect=201)
+        await story.days(16)
+        path = f"/v1/proposals/{proposal['id']}"
+        before = await secretary.get(path)
+        assert before["status"] == "open"
+
+        assert 'name="joins_today" value="true" checked' in await registrar_of(suite).html(
+            "/imports"
+        )
+        rows = [a_row() | {"入会日期": date(2016, 5, 4)} for _ in range(20)]
+        *earlier, last = (await secretary.get("/v1/register/growth"))["points"]
+        await imported(suite, workbook(rows), joins_today="true")
+        today = (await secretary.get("/v1/register"))["as_of"]
+        grown = {"on": today, "members_count": last["members_count"] + 20}
+        assert (await secretary.get("/v1/register/growth"))["points"] == [*earlier, last, grown]
+        report = await Reader(suite, "secretary", Role.SECRETARY).file(
+            f"/zh/report.xlsx?from_day={today}&to_day={today}"
+        )
+        _, *joined = load_workbook(io.BytesIO(report)).worksheets[1].values
+        assert {unit[1] for unit in joined} == {row["单位名称"] for row in rows}
+        (notice,) = await eventually(lambda: story.inbox(0, "membership.import."))
+        body = (await story.unit(0).get(f"/v1/inbox/{notice['id']}"))["body"]["zh"]
+        assert all(row["单位名称"] in body for row in rows)
+        newcomer = Reader.of_unit(suite, (await member_of(suite, rows[0]))["id"])
+
+        async def is_known() -> bool:
+            vote = await newcomer.api.ask("PUT", f"{path}/vote", {"choice": "for"})
+            assert vote.is_client_error
+            return bool(vote.json()["code"] == "not_on_the_roll")
+
+        await eventually(is_known)
+        assert await secretary.get(path) == before
+
+
+async def test_a_unit_empties_its_contact_person_on_the_page(suite: Suite) -> None:
+    row, path = await a_member(suite)
+    unit = Reader.of_unit(suite, path.rpartition("/")[2])
+    form = (await unit.html(f"{path}?do=change")).partition('name="contact_person"')[2]
+    assert row["联系人"] in form.partition("</p>")[0]
+    await change(unit, path, f"PATCH {path[1:]}", contact_person="")
+    extras = (await member_of(suite, row))["extras"]
+    assert (extras["contact_person"], extras["postal_address"]) == (None, row["地址"])
+
+
+async def test_a_unit_without_an_address_gets_letters_until_it_enters_one(suite: Suite) -> None:
+    registrar, secretary = registrar_of(suite), Reader(suite, "secretary", Role.SECRETARY)
+    row, path = await a_member(suite, 法定代表人=None)
+    other, _ = await a_member(suite)
+    member = await member_of(suite, row)
+    contact = member["contact"]
+    assert (member["sectors"], contact["contact_email"], contact["legal_representative"]) == (
+        [],
+        "",
+        "",
+    )
+    assert "members?lacks=anything" in await registrar.html("/")
+    assert "联系邮箱、分支行业、法定代表人" in await registrar.text("/members?lacks=anything", "zh")
+    async with association(suite, 1) as story:
+        audience = {"kind": "members", "members": [member["id"], *story.units]}
+    texts = {"title": {"zh": "年会"}, "body": {"zh": "请出席。"}, "category": "self_discipline"}
+    draft = await secretary.api.post("/v1/circulars", texts | {"audience": audience}, expect=201)
+    await secretary.api.act(draft, "issue")
+
+    async def has_link() -> bool:
+        return "/letters" in await secretary.html(f"/circulars/{draft['id']}")
+
+    await eventually(has_link)
+    (notice,) = (await secretary.api.get(f"/v1/notices?about_id={draft['id']}"))["items"]
+    letters = f"/notices/{notice['id']}/letters"
+    page = await secretary.text(letters)
+    assert (row["联系人"] in page, other["联系人"] in page) == (True, False)
+    (letter,) = await downloaded(secretary, f"/zh/sheets{letters}.xlsx")
+    assert (letter["联系人"], letter["通讯地址"]) == (row["联系人"], row["地址"])
+    unit = Reader.of_unit(suite, member["id"])
+    assert (await unit.api.get("/v1/webhook-endpoints"))["items"] == []
+    assert "circulars go by letter" in await unit.text("/")
+    await change(unit, path, f"PATCH {path[1:]}", contact_email="office@unit.example")
+    assert "none needs a letter" in await secretary.text(letters)

@@ -1,0 +1,262 @@
+"""Who cannot be reached is the registrars' work, and who can be gets no more e-mail than it takes."""
+
+import json
+import re
+from collections.abc import AsyncIterator
+from dataclasses import dataclass
+from datetime import datetime
+from email.message import EmailMessage
+from html import unescape
+from typing import Any
+
+import pytest
+import pytest_asyncio
+
+from shared.db.wakeups import Topic
+from shared.db.work import Database
+from shared.kernel.actor import Role
+from tests.integration.notifications.delivery.owners import DUE_NOW, IDLE
+from tests.support.association import Story, association, with_convention
+from tests.support.eventually import eventually
+from tests.support.mailbox import Mailbox, mailbox
+from tests.support.postgres import ZONE, TestPostgres
+from tests.support.reader import Reader
+from tests.support.receiving import confirming, receiving
+from tests.support.topologies import Suite, embedded
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+ANY = {"If-Match": "*"}
+EVIDENCE = {"evidence": "来函"}
+DUTY, LIST = "Members that cannot be reached", "/members?lacks=reachability"
+
+
+@dataclass(frozen=True)
+class Post:
+    """The suite, its mail server, and the database of notifications."""
+
+    suite: Suite
+    box: Mailbox
+    database: Database
+
+    async def is_idle(self) -> bool:
+        async with self.database.read() as reading:
+            return bool(await reading.value(IDLE))
+
+    async def send_what_waits(self) -> None:
+        """Deliveries wait by the machine's clock, which no test can advance."""
+        await eventually(self.is_idle)
+        async with self.database.begin() as work:
+            for statement in DUE_NOW:
+                await work.run(statement)
+            work.wakes.add(Topic.DELIVERIES)
+        await eventually(self.is_idle)
+
+    async def to(self, address: str) -> list[EmailMessage]:
+        return self.box.to(address)
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def post(postgres: TestPostgres) -> AsyncIterator[Post]:
+    """On a Tuesday at ten, when e-mail does not wait for the morning."""
+    async with mailbox() as box:
+        with pytest.MonkeyPatch.context() as patch:
+            patch.setenv("NOTIFICATIONS_SMTP_URL", box.url)
+            patch.setenv("NOTIFICATIONS_MAIL_FROM", "office@association.example")
+            async with embedded(postgres) as suite:
+                await with_convention(suite)
+                operator = Reader(suite, "operator", Role.OPERATOR).api
+                now = datetime.fromisoformat((await operator.get("/v1/test-clock"))["now"])
+                now = now.astimezone(ZONE)
+                days, hours = divmod((34 - 24 * now.weekday() - now.hour) % 168, 24)
+                await operator.post("/v1/test-clock", {"days": days, "seconds": hours * 3600 + 1})
+                database = Database(postgres.server.url(*["notifications"] * 2), zone=ZONE)
+                yield Post(suite, box, database)
+                await database.close()
+
+
+@pytest.fixture
+def she(post: Post) -> Reader:
+    return Reader(post.suite, "first", Role.REGISTRAR)
+
+
+async def contact_of(she: Reader, unit: str) -> Any:
+    return (await she.api.get(f"/v1/members/{unit}"))["contact"]
+
+
+async def change(she: Reader, unit: str, expect: int = 200, **fields: Any) -> Any:
+    answer = await she.api.ask("PATCH", f"/v1/members/{unit}", fields, headers=ANY, expect=expect)
+    return answer.json().get("contact")
+
+
+async def change_on_the_page(she: Reader, unit: str, **typed: str) -> None:
+    """Send the form with all that it shows, as a browser does."""
+    page = f"/members/{unit}?do=change"
+    form = await she.html(page)
+    texts = re.findall(r'<input(?![^>]*checkbox)[^>]* name="([\w.]+)"[^>]* value="([^"]*)"', form)
+    fields: dict[str, Any] = {n: unescape(value) for n, value in texts if n != "act"}
+    for name, options in re.findall(r'(?s)<select[^>]* name="([\w.]+)"(.*?)</select>', form):
+        if chosen := re.findall(r'value="([^"]*)"[^>]* selected', options):
+            fields[name] = chosen[0]
+    fields["sectors"] = re.findall(r'name="sectors" value="(\w+)"[^>]* checked', form)
+    await she.done(page, f"PATCH members/{unit}", **(fields | typed))
+
+
+async def issue(story: Story) -> None:
+    secretary, named = story.holder(Role.SECRETARY), {"kind": "members", "members": story.units}
+    text = {"category": "policy", "title": {"zh": "开会"}, "body": {"zh": "请出席。"}}
+    draft = await secretary.post("/v1/circulars", {**text, "audience": named}, expect=201)
+    await secretary.act(draft, "issue")
+
+
+async def reached_at(post: Post, story: Story) -> str:
+    """A new contact address of the first unit, once a circular has arrived there without waiting."""
+    address = f"{story.units[0]}@unit.example"
+    await change(Reader.of_unit(post.suite, story.units[0]), story.units[0], contact_email=address)
+
+    async def is_known() -> bool:
+        return address in str(await story.unit(0).get("/v1/webhook-endpoints"))
+
+    await eventually(is_known)
+    await issue(story)
+    await eventually(lambda: post.to(address))
+    return address
+
+
+async def test_a_dead_address_is_work_until_there_is_a_new_one(post: Post, she: Reader) -> None:
+    async with association(post.suite, 1) as story:
+        (unit,), address = story.units, await reached_at(post, story)
+        assert DUTY not in await she.text("/")
+        post.box.refusals[address] = "550 5.1.1 No such mailbox"
+        await issue(story)
+
+        async def is_marked() -> bool:
+            await story.holder(Role.OPERATOR).post("/v1/test-clock", {"seconds": 1})
+            return bool((await contact_of(she, unit))["unreachable"])
+
+        await eventually(is_marked)
+        assert DUTY in await she.text("/")
+        assert "联系邮箱不存在" in await she.text(LIST, "zh")
+        assert "The contact e-mail does not exist" in await Reader.of_unit(post.suite, unit).text(
+            "/"
+        )
+        await story.holder(Role.SECRETARY).ask("GET", f"/v1{LIST}", expect=403)
+        assert (await change(she, unit, contact_phone="010-12345678"))["email_refused"]
+        await change_on_the_page(she, unit, contact_email="new@unit.example")
+        assert not (await contact_of(she, unit))["unreachable"]
+        assert DUTY not in await she.text("/")
+
+
+async def test_returned_post_is_work_until_there_is_a_new_address(post: Post, she: Reader) -> None:
+    async with association(post.suite, 1) as story:
+        (unit,) = story.units
+        own = Reader.of_unit(post.suite, unit)
+        await change(own, unit, 403, post_returned=True)
+        assert "Note that a letter came back" in await she.text(f"/members/{unit}")
+        assert 'id="post_returned"' in await she.html(f"/members/{unit}?do=change", "en")
+        await change_on_the_page(she, unit, post_returned="true")
+        assert "Post came back" in await she.text(LIST)
+        for page in ("/", f"/members/{unit}?do=change"):
+            assert "a registrar takes off this mark" in await own.text(page)
+        assert (await change(own, unit, contact_person="王芳"))["unreachable"]
+        assert not (await change(own, unit, postal_address="示例路9号"))["unreachable"]
+
+        await change(she, unit, post_returned=True)
+        await change_on_the_page(she, unit, unreachable="false")
+        assert (await she.api.get(f"/v1{LIST}"))["total"] == 0
+
+        await change(she, unit, unreachable=True)
+        assert (await change(own, unit, postal_address="示例路10号"))["unreachable"]
+        assert "Marked by a registrar" in await she.text(LIST)
+        await change(she, unit, unreachable=False)
+
+
+async def test_a_unit_whose_mandates_ended_is_work_until_somebody_acts_for_it(
+    post: Post, she: Reader
+) -> None:
+    async with association(post.suite, 2) as story:
+        second = story.as_("second", Role.REGISTRAR)
+        for unit in story.units:
+            (mandate,) = await she.api.pages(f"/v1/members/{unit}/representatives")
+            for registrar in (she.api, second):
+                await registrar.act(mandate, "revocation", EVIDENCE)
+        assert (await she.text(LIST)).count("No representative for all matters is left") == 2
+        claimed, called = story.units
+        assert not (await change(she, called, unreachable=False))["unreachable"]
+        path = f"/v1/members/{claimed}/claim-code"
+        code = await she.api.post(path, {"reasons": "已离职。"}, expect=201)
+        await second.act(await second.get(f"/v1/claim-codes/{code['batch_id']}"), "release")
+        claim = {"code": code["code"], "name": "李明"}
+        await story.person().post("/v1/claims", claim, expect=201)
+        assert (await she.api.get(f"/v1{LIST}"))["total"] == 0
+
+
+@pytest.mark.parametrize(
+    ("ending", "last"),
+    [("dissolution", "不再登记终止"), ("withdrawal", "收回退出声明")],
+    ids=["by a registrar", "by the unit"],
+)
+async def test_entered_and_taken_back_three_times_is_one_message(
+    post: Post, she: Reader, ending: str, last: str
+) -> None:
+    async with association(post.suite, 1) as story:
+        own, address = Reader.of_unit(post.suite, story.units[0]), await reached_at(post, story)
+        by, body = (own, {}) if ending == "withdrawal" else (she, EVIDENCE)
+        path = f"/v1/members/{story.units[0]}/{ending}"
+        for _ in range(3):
+            await by.api.post(path, body, headers=ANY)
+            await by.api.ask("DELETE", path, headers=ANY, expect=200)
+
+        async def has_all() -> bool:
+            notices = await own.api.ask("GET", "/v1/inbox")
+            return (
+                notices.is_success and sum(bool(n["topic"]) for n in notices.json()["items"]) == 6
+            )
+
+        await eventually(has_all)
+        await post.send_what_waits()
+        _, only = post.box.to(address)
+        assert last in only["Subject"]
+        assert "Earlier notices about this (5)" in await own.text("/inbox")
+        folded = 5 if by is own else 2
+        assert f"同一事项此前的通知（{folded}条）" in await she.text("/inbox", "zh")
+
+
+async def test_one_system_knows_for_which_member_a_webhook_came(post: Post) -> None:
+    async with association(post.suite, 2) as story, receiving(confirming) as system:
+        for place in range(2):
+            wanted = {"target_url": system.url("hook"), "event_types": ["notifications.*"]}
+            await story.unit(place).post("/v1/webhook-endpoints", wanted, expect=201)
+        await eventually(post.is_idle)
+        await issue(story)
+
+        async def both() -> dict[str, Any]:
+            bodies = {one.webhook_id: json.loads(one.body) for one in system.received}
+            found = {id: body for id, body in bodies.items() if "notice_id" in body["data"]}
+            return found if len(found) == 2 else {}
+
+        bodies = await eventually(both)
+        for place, unit in enumerate(story.units):
+            *_, event = (await story.unit(place).get("/v1/events"))["items"]
+            assert bodies[event["id"]]["member_id"] == event["body"]["member_id"] == unit
+
+
+async def test_email_that_may_be_muted_shows_how(post: Post) -> None:
+    async with association(post.suite, 1) as story:
+        address = await reached_at(post, story)
+        (circular,) = post.box.to(address)
+        assert not any("Unsubscribe" in part.get_content() for part in circular.iter_parts())
+        await story.days(35)
+
+        async def bulletins() -> list[EmailMessage]:
+            await post.send_what_waits()
+            return [email for email in post.box.to(address) if email["List-Id"]]
+
+        bulletin, *_ = await eventually(bulletins)
+        text, html = (part.get_content() for part in bulletin.iter_parts())
+        (link,) = re.findall(r'<a href="([^"]+)">退订此类邮件 Unsubscribe', html)
+        assert link in text
+        page = await post.suite.http.get(link)
+        (button,) = re.findall(r'action="([^"]+)"', page.text)
+        assert "You have unsubscribed" in (await post.suite.http.post(button)).text
+        assert (await story.unit(0).get("/v1/inbox/muted"))["email"] == ["register"]

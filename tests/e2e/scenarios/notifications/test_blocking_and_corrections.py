@@ -1,0 +1,154 @@
+"""What was sent by mistake is blocked, and refusals and answers are corrected."""
+
+import hashlib
+from random import Random
+from typing import Any
+
+import pytest
+
+from deploy.demo.caller import Caller, path_of
+from deploy.demo.member_list import invented_identifier
+from shared.kernel.actor import Role
+from tests.support.association import Story, association
+from tests.support.eventually import eventually
+from tests.support.mistake_requests import REFUSAL
+from tests.support.reader import Reader, page_of
+from tests.support.topologies import Suite
+from tests.support.world import a_circular, completed
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+SECRET = "salary-of-mr-wang"
+WHY = {"reasons": "It had personal data."}
+BLOCKED = "notifications.circular.blocked"
+
+
+def officers(story: Story, role: Role) -> tuple[Caller, Caller]:
+    return story.as_(f"first {role}", role), story.as_(f"second {role}", role)
+
+
+async def hears(story: Story, kind: str) -> list[dict[str, Any]]:
+    """The notices of this kind to the first unit, once there is one."""
+
+    async def has_one() -> bool:
+        return bool(await story.inbox(0, kind))
+
+    await eventually(has_one)
+    return await story.inbox(0, kind)
+
+
+async def test_a_blocked_text_is_given_to_nobody_and_its_hash_stays(suite: Suite) -> None:
+    async with association(suite, 1) as story:
+        secretary, unit = story.holder(Role.SECRETARY), story.unit(0)
+        draft, key = a_circular(body={"zh": SECRET}), {"Idempotency-Key": "draft"}
+        draft["acknowledgement_required"] = True
+        wrong = await secretary.post("/v1/circulars", draft, 201, headers=key)
+        await secretary.act(wrong, "issue")
+        copy = await secretary.act(wrong, "correction", expect=201)
+        (notice,) = await hears(story, "notifications.circular.issued")
+        original = await unit.ask("GET", f"{path_of(notice)}/original", expect=200)
+        seen = await unit.ask("GET", path_of(notice))
+        assert (await unit.get("/v1/notifications-agenda"))["items"]
+
+        waits = await secretary.act(wrong, "blocking", WHY, 202)
+        await secretary.agree(waits, 403)
+        assert SECRET in (await unit.get(path_of(wrong)))["body"]["zh"], "one officer is not enough"
+        await story.holder(Role.REGISTRAR).agree(waits)
+
+        (block,) = (await unit.get(path_of(wrong)))["blocked"]
+        assert block["sha256"] == hashlib.sha256(original.content).hexdigest()
+        refused = await unit.get(f"{path_of(notice)}/original", 409)
+        assert (refused["code"], refused["sha256"]) == ("content_blocked", block["sha256"])
+        known, csv = {"If-None-Match": seen.headers["etag"]}, {"Accept": "text/csv"}
+        answers = [
+            await unit.ask("GET", path_of(notice), headers=known, expect=200),
+            await unit.ask("GET", "/v1/circulars", headers=csv, expect=200),
+            await unit.ask("GET", "/v1/events", expect=200),
+            await secretary.ask("GET", "/v1/circulars", expect=200),
+            await secretary.ask("GET", f"{path_of(copy)}/preview", expect=200),
+            await secretary.ask("GET", path_of(waits), expect=200),
+            await secretary.ask("POST", "/v1/circulars", draft, headers=key, expect=201),
+        ]
+        assert [str(answer.url) for answer in answers if SECRET in answer.text] == []
+        assert answers[-1].json()["id"] == wrong["id"], "a repeated request makes no second draft"
+        for page in (page_of(wrong), page_of(notice)):
+            text = await Reader.of_unit(suite, story.units[0]).text(page)
+            assert SECRET not in text
+            assert all(
+                w in text for w in (WHY["reasons"], block["sha256"], "cannot be called back")
+            )
+
+        assert (await unit.get("/v1/inbox/counts"))["unacknowledged"] == 0
+        assert (await unit.get("/v1/notifications-agenda"))["items"] == []
+        await secretary.act(wrong, "reminder", expect=409)
+        await secretary.act(wrong, "blocking", WHY, 409)
+        assert len(await hears(story, BLOCKED)) == 1
+
+
+async def test_a_blocked_file_leaves_the_correction_too_and_each_unit_hears_once(
+    suite: Suite,
+) -> None:
+    async with association(suite, 1) as story:
+        (first, second), unit = officers(story, Role.SECRETARY), story.unit(0)
+        wrong = await first.post("/v1/circulars", a_circular(acknowledgement_required=True), 201)
+        files = f"{path_of(wrong)}/documents"
+        file = await first.post(f"{files}?title=list.xlsx", content=SECRET, expect=201)
+        await first.post(f"{files}?title=form.pdf", content=b"form", expect=201)
+        await first.post(f"{files}/{file['id']}/blocking", WHY, 409)  # a draft deletes it instead
+        await first.act(wrong, "issue")
+        right = await first.act(wrong, "correction", {"mistake": "The day was wrong."}, 201)
+        await first.act(right, "issue")
+        await second.agree(await first.post(f"{files}/{file['id']}/blocking", WHY, 202))
+
+        for circular in (wrong, right):
+            left = (await unit.get(f"{path_of(circular)}/documents"))["items"]
+            assert [one["title"] for one in left] == ["form.pdf"]
+            (block,) = (await unit.get(path_of(circular)))["blocked"]
+            assert (block["file_name"], block["sha256"]) == ("list.xlsx", file["sha256"])
+            await first.get(f"{path_of(circular)}/documents/{block['document_id']}", 409)
+        assert len(await hears(story, BLOCKED)) == 1
+        old, new = await story.inbox(0, "notifications.circular.issued")
+        assert ["acknowledgement" in n["allowed_actions"] for n in (old, new)] == [False, True]
+        assert "The day was wrong." in (await unit.get(path_of(new)))["body"]["zh"]
+        assert page_of(right) in await Reader.of_unit(suite, story.units[0]).html(page_of(old))
+        await unit.ask("GET", f"{path_of(old)}/original", expect=200)
+
+
+async def test_two_secretaries_correct_an_answer_and_the_first_words_stay(suite: Suite) -> None:
+    async with association(suite, 1) as story:
+        (first, second), unit = officers(story, Role.SECRETARY), story.unit(0)
+        petition = await unit.post("/v1/petitions", {"title": "接口", "text": "何时？"}, 201)
+        await first.act(petition, "correction", {"text": "六月。"}, 409)
+        await first.post("/v1/petitions/answer", {"petitions": [petition["id"]], "text": "五月。"})
+        await first.act(petition, "correction", {"text": "五月。"}, 422)
+        waits = await first.act(petition, "correction", {"text": "六月。"}, 202)
+        assert len((await unit.get(path_of(petition)))["steps"]) == 1
+        await story.as_(f"dev:{story.units[0]}", Role.SECRETARY).agree(waits, 403)
+        await second.agree(waits)
+        steps = (await unit.get(path_of(petition)))["steps"]
+        assert [(s["text"], s["is_replaced"]) for s in steps] == [
+            ("五月。", True),
+            ("六月。", False),
+        ]
+        assert len(await hears(story, "notifications.petition.corrected")) == 1
+
+
+async def test_two_registrars_correct_a_refusal_and_then_take_it_back(suite: Suite) -> None:
+    async with association(suite, 1) as story:
+        (first, second), applicant = officers(story, Role.REGISTRAR), Reader(suite, "applicant")
+        asked = {"identifier": invented_identifier(Random(46)), **completed("applicant")}
+        made = await applicant.api.post("/v1/applications", asked, 201)
+        await first.act(made, "refusal", REFUSAL)
+        await first.act(made, "correction", REFUSAL | {"ground": "too_small"}, 422)
+        waits = await first.act(made, "correction", REFUSAL | {"reasons": "No licence."}, 202)
+        await story.as_("applicant", Role.REGISTRAR).agree(waits, 403)
+        await second.agree(waits)
+        assert (await applicant.api.get(path_of(made)))["reasons"] == "No licence."
+
+        await first.agree(await second.act(made, "reopening", {"reasons": "Wrong file."}, 202))
+        again = await applicant.api.get(path_of(made))
+        assert (again["status"], again["reasons"]) == ("submitted", None)
+        text = await applicant.text(page_of(made))
+        assert all(words in text for words in (REFUSAL["reasons"], "No licence.", "Wrong file."))
+        await first.act(made, "approval", {"name_confirmed": True})
+        assert (await applicant.api.act(made, "instrument"))["status"] == "acceded"

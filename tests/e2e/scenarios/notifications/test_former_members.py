@@ -1,0 +1,157 @@
+"""The conversation does not end with the membership (Art. 19, 22, 28)."""
+
+from collections.abc import AsyncIterator
+from typing import Any
+
+import pytest
+import pytest_asyncio
+
+from deploy.demo.caller import path_of
+from shared.kernel.actor import Role
+from tests.support.association import Story, association, with_convention
+from tests.support.eventually import eventually
+from tests.support.mailbox import Mailbox, mailbox
+from tests.support.postgres import TestPostgres
+from tests.support.reader import Reader, page_of
+from tests.support.topologies import Suite, embedded
+from tests.support.world import a_circular
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+A, B, C = range(3)
+PETITION = {"title": "请统一备案接口", "text": "各地接口不一。"}
+ANSWER = "已公布统一接口 <b>{{ 1 }}</b>。"
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def mails() -> AsyncIterator[Mailbox]:
+    async with mailbox() as box:
+        yield box
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def suite(postgres: TestPostgres, mails: Mailbox) -> AsyncIterator[Suite]:
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("NOTIFICATIONS_SMTP_URL", mails.url)
+        patch.setenv("NOTIFICATIONS_MAIL_FROM", "office@association.example")
+        async with embedded(postgres) as suite:
+            await with_convention(suite)
+            yield suite
+
+
+async def address_of(story: Story, place: int) -> str:
+    unit = await story.holder(Role.REGISTRAR).get(f"/v1/members/{story.units[place]}")
+    return str(unit["contact"]["contact_email"])
+
+
+async def has_left(story: Story, place: int) -> None:
+    async def is_known() -> bool:
+        paths = "/v1/webhook-endpoints", "/v1/case-results/statistics"
+        return {(await story.unit(place).ask("GET", p)).status_code for p in paths} == {404}
+
+    await eventually(is_known)
+
+
+async def letter(story: Story, mails: Mailbox, address: str, words: str) -> str:
+    """The one e-mail to ``address`` with these words. Letters leave in office hours."""
+
+    async def found() -> list[str]:
+        texts = (str(next(email.iter_parts()).get_content()) for email in mails.to(address))
+        return [text for text in texts if words in text]
+
+    async def has_arrived() -> bool:
+        await story.days(1)
+        return bool(await found())
+
+    await eventually(has_arrived)
+    (text,) = await found()
+    return text
+
+
+async def answer(story: Story, petition: dict[str, Any], text: str) -> None:
+    body = {"petitions": [petition["id"]], "text": text}
+    await story.holder(Role.SECRETARY).post("/v1/petitions/answer", body)
+
+
+async def circular(story: Story, title: str) -> dict[str, Any]:
+    secretary = story.holder(Role.SECRETARY)
+    draft = a_circular(title={"zh": title})
+    issued: dict[str, Any] = await secretary.act(
+        await secretary.post("/v1/circulars", draft, expect=201), "issue"
+    )
+    return issued
+
+
+async def test_a_unit_that_has_left_gets_its_answers_and_reads_what_is_its_own(
+    suite: Suite, mails: Mailbox
+) -> None:
+    async with association(suite, 3) as story:
+        unit, address = story.unit(A), await address_of(story, A)
+        own, foreign = await story.case(A), await story.case(B)
+        petition = await unit.post("/v1/petitions", PETITION, expect=201)
+        certificate = await unit.post(f"/v1/members/{story.units[A]}/certificates", expect=201)
+        got = await circular(story, "退出前的通函")
+        await unit.post(f"/v1/members/{story.units[A]}/withdrawal", {})
+        await has_left(story, A)
+        later = await circular(story, "退出后的通函")
+
+        await answer(story, petition, ANSWER)
+        answered = await letter(story, mails, address, ANSWER)
+        assert page_of(petition) in answered
+        assert "If it does not open, ask office@association.example" in answered
+        for case, text in ((own, "甲违反第十三条。"), (foreign, "乙违反第十三条。")):
+            await story.decided(case, "circular")
+            await story.do(story.officer(2), case, "publication", text={"zh": text})
+        decided = await letter(story, mails, address, "A case about your unit was decided")
+        assert "internal circular" not in decided, "e-mail has only the title"
+        (result,) = await unit.pages("/v1/case-results")
+        assert page_of(result) in await letter(story, mails, address, "Internal circular")
+
+        pages = Reader.of_unit(suite, story.units[A])
+        for language in ("zh", "en"):
+            assert "甲违反" in await pages.text(page_of(result), language)
+            assert "乙违反" not in await pages.text("/case-results", language)
+            assert "退出前的通函" in await pages.text("/circulars", language)
+            assert "请各成员单位执行" in await pages.text(page_of(got), language)
+            assert certificate["legal_name_zh"] in await pages.text(page_of(certificate), language)
+        other = f"/v1/case-results/{result['number'] + 1}"
+        await story.unit(C).get(other)
+        for path in (other, f"{other}/editions", f"{other}/supervision-pack", path_of(later)):
+            await unit.get(path, expect=404)
+
+
+async def test_the_answer_to_a_merged_unit_reaches_its_address_and_its_successor(
+    suite: Suite, mails: Mailbox
+) -> None:
+    async with association(suite, 3) as story:
+        registrar, address = story.holder(Role.REGISTRAR), await address_of(story, A)
+        petition = await story.unit(A).post("/v1/petitions", PETITION, expect=201)
+        report = await story.report(A, B)
+        merger = {"successor_member_id": story.units[B], "evidence": "市场监管局第7号"}
+        await registrar.act(await registrar.get(f"/v1/members/{story.units[A]}"), "merger", merger)
+        ending = (await registrar.pages("/v1/endings"))[0]
+        await story.as_("second", Role.REGISTRAR).act(ending, "confirmation")
+        await story.days(12)
+        await has_left(story, A)
+
+        await answer(story, petition, "已转请研究。")
+        await letter(story, mails, address, "已转请研究。")
+        await letter(story, mails, await address_of(story, B), "Your request was answered")
+        assert "已转请研究。" in await Reader.of_unit(suite, story.units[B]).text(page_of(petition))
+        correction = f"{path_of(petition)}/correction"
+        waits = await story.holder(Role.SECRETARY).post(
+            correction, {"text": "不予采纳。"}, expect=202
+        )
+        await story.as_("second secretary", Role.SECRETARY).agree(waits)
+        await letter(story, mails, address, "不予采纳。")
+        mails.refusals[address] = "550 5.1.1 Unknown"
+        waits = await story.holder(Role.SECRETARY).post(correction, {"text": "采纳。"}, expect=202)
+        await story.as_("second secretary", Role.SECRETARY).agree(waits)
+
+        async def registrars_know() -> bool:
+            await story.days(1)
+            return "An answer does not reach" in str(await registrar.pages("/v1/inbox"))
+
+        await eventually(registrars_know)
+        await story.unit(C).get(path_of(petition), expect=404)
+        await story.unit(B).get(path_of(report), expect=404)  # it must not learn who reported it

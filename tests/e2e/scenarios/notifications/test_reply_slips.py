@@ -1,0 +1,206 @@
+"""Members fill in the reply slip of a circular, and the secretary reads a table."""
+
+from dataclasses import dataclass
+from io import BytesIO
+from typing import Any
+
+import pytest
+from openpyxl import load_workbook
+
+from deploy.demo.caller import path_of
+from shared.kernel.actor import Role
+from tests.support.association import Story, association
+from tests.support.eventually import eventually
+from tests.support.reader import Reader, main_of, page_of
+from tests.support.topologies import Suite
+from tests.support.world import a_circular
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+SLIP = "是否参加：参加/不参加\n大人/小孩：数字\n盖章件：文件\n每人\n姓名\n手机"
+COMES = [{"是否参加": "参加", "大人/小孩": 2, "姓名": "=甲", "手机": "0138"}, {"姓名": "乙"}]
+STAYS = [{"是否参加": "不参加"}]
+PDF = b"%PDF-1.7"
+
+
+@dataclass
+class Slip:
+    """An issued circular with a reply slip, and the id of its notice."""
+
+    story: Story
+    circular: dict[str, Any]
+    id: str
+
+    @classmethod
+    async def issued(cls, story: Story, draft: dict[str, Any] | None = None) -> "Slip":
+        secretary = story.holder(Role.SECRETARY)
+        named = a_circular(reply_slip=SLIP, audience={"kind": "members", "members": story.units})
+        draft = draft or await secretary.post("/v1/circulars", named, 201)
+        circular = await secretary.act(draft, "issue")
+        (notice,) = (await secretary.get(f"/v1/notices?about_id={circular['id']}"))["items"]
+        return cls(story, circular, notice["id"])
+
+    async def reply(self, place: int, answers: Any, expect: int = 200) -> Any:
+        path, unit = f"/v1/inbox/{self.id}/reply", self.story.unit(place)
+        return (await unit.ask("PUT", path, {"answers": answers}, expect=expect)).json()
+
+    async def stamped(self, place: int) -> str:
+        """Reply with a file. Returns its path."""
+        path = f"/v1/inbox/{self.id}/reply/files?title=a.pdf"
+        file = await self.story.unit(place).post(path, content=PDF, expect=201)
+        await self.reply(place, [{"是否参加": "参加", "盖章件": file["id"]}])
+        return f"/v1/inbox/reply-files/{file['id']}"
+
+    async def table(self) -> list[dict[str, Any]]:
+        path = f"/v1/notices/{self.id}/replies"
+        found = await self.story.holder(Role.SECRETARY).pages(path)
+        return sorted(found, key=lambda one: self.story.units.index(one["member_id"]))
+
+
+async def test_a_system_hears_of_a_slip_and_is_reminded_until_it_replies(suite: Suite) -> None:
+    async with association(suite, 2) as story:
+        slip, system = await Slip.issued(story), story.unit(0)
+        await slip.reply(1, STAYS)
+        assert slip.id in (await system.ask("GET", "/v1/events", expect=200)).text
+        notice = await system.post(f"/v1/inbox/{slip.id}/acknowledgement")
+        assert [q["kind"] for q in notice["questions"]][:4] == ["choice", "number", "file", "text"]
+        assert (notice["allowed_actions"], notice["reply"]) == (["reply"], None)
+        assert not (await system.get("/v1/inbox?unacknowledged=true"))["items"]
+        assert (await system.get("/v1/notifications-agenda"))["items"]
+        member = Reader.of_unit(suite, story.units[0])
+        assert "Fill in the reply slip" in await member.text("/")
+        assert "reply by" in await member.text("/inbox")
+        await story.holder(Role.SECRETARY).act(slip.circular, "reminder")
+
+        async def is_reminded() -> bool:
+            return bool(await story.inbox(0, "notifications.circular.acknowledgement_due"))
+
+        await eventually(is_reminded)
+        assert not await story.inbox(1, "notifications.circular.acknowledgement_due")
+        assert (await slip.reply(0, COMES))["reply"]["answers"] == COMES
+        assert not (await system.get("/v1/notifications-agenda"))["items"]
+        assert "reply by" not in await member.text("/inbox")
+
+
+async def test_after_the_last_day_only_the_secretary_changes_a_reply(suite: Suite) -> None:
+    async with association(suite, 2) as story:
+        slip = await Slip.issued(story)
+        await slip.reply(0, STAYS)
+        assert (await slip.reply(0, COMES))["status"] == "acknowledged"
+        await story.days(40)
+        assert (await slip.reply(0, STAYS, 409))["code"] == "reply_fixed"
+        assert (await slip.reply(1, STAYS))["allowed_actions"] == []
+        office, page = Reader(suite, "li", Role.SECRETARY), f"/notices/{slip.id}/replies"
+        act = f"PUT {page[1:]}/{story.units[0]}"
+        assert "=甲" in await office.html(f"{page}?do={act}")
+        await office.done(page, act, **{"answers.0.是否参加": "不参加"})
+        assert [one["reply"]["answers"] for one in await slip.table()] == [STAYS, STAYS]
+        seen = await Reader.of_unit(suite, story.units[0]).text(f"/inbox/{slip.id}")
+        assert "The office entered your reply" in seen
+
+
+async def test_only_the_unit_and_the_secretary_read_a_file(suite: Suite) -> None:
+    async with association(suite, 2) as story:
+        slip, secretary = await Slip.issued(story), story.holder(Role.SECRETARY)
+        first, file = await slip.stamped(0), await slip.stamped(0)
+        await secretary.get(first, 404)
+        for reader in (secretary, story.unit(0)):
+            assert (await reader.ask("GET", file, expect=200)).content == PDF
+        await story.unit(1).get(file, 404)
+        refused = await slip.reply(1, [{**STAYS[0], "盖章件": file.rpartition("/")[2]}], 422)
+        assert refused["errors"][0]["code"] == "not_a_file"
+
+
+async def test_the_office_gets_sums_and_a_workbook_with_those_who_left(suite: Suite) -> None:
+    async with association(suite, 3) as story:
+        slip, office = await Slip.issued(story), Reader(suite, "li", Role.SECRETARY)
+        await slip.reply(0, COMES)
+        await slip.stamped(1)
+        await story.unit(1).post(f"/v1/members/{story.units[1]}/withdrawal", {})
+
+        async def has_left() -> bool:
+            return bool((await slip.table())[1]["has_left"])
+
+        await eventually(has_left)
+        assert "reply by" not in await Reader.of_unit(suite, story.units[1]).text("/inbox")
+        page = f"/notices/{slip.id}/replies"
+        assert page in await office.html(page_of(slip.circular))
+        text = await office.text(page, "zh")
+        assert all(
+            part in text for part in ("参加 2 · 不参加 0", "已不是成员", "尚缺哪些单位（1）")
+        )
+        sheet = load_workbook(BytesIO(await office.file(f"/zh{page}.xlsx"))).worksheets[0]
+        assert {(*row[1:6], row[7] or None) for row in sheet.values} == {
+            ("是否参加", "大人/小孩", "盖章件", "姓名", "手机", "状态"),
+            ("参加", 2, None, "=甲", "0138", None),
+            ("参加", None, None, "乙", None, None),
+            ("参加", None, "a.pdf", None, None, "已不是成员"),
+            (None, None, None, None, None, "未填写"),
+        }
+        assert "f" not in {cell.data_type for row in sheet.rows for cell in row}
+
+
+async def test_who_does_not_come_and_leaves_names_is_summed_apart(suite: Suite) -> None:
+    async with association(suite, 2) as story:
+        slip = await Slip.issued(story)
+        await slip.reply(0, COMES)
+        await slip.reply(1, [{**STAYS[0], "大人/小孩": 5, "姓名": "丙"}])
+        text = await Reader(suite, "li", Role.SECRETARY).text(f"/notices/{slip.id}/replies", "zh")
+        for said in ("参加 1 · 不参加 1", "小孩 (参加)2", "姓名 (参加)2", "小孩 (不参加)5"):
+            assert said in text
+
+
+async def test_a_refused_form_keeps_what_was_typed_and_uploaded(suite: Suite) -> None:
+    async with association(suite, 1) as story:
+        slip, member = await Slip.issued(story), Reader.of_unit(suite, story.units[0])
+        page, act = f"/inbox/{slip.id}", f"PUT inbox/{slip.id}/reply"
+        typed = {
+            "answers.0.是否参加": "参加",
+            "answers.0.大人/小孩": "两个",
+            "answers.1.姓名": "<乙>",
+        }
+        html = main_of(await member.upload(page, act, PDF, "answers.0.盖章件", **typed))
+        assert '大人/小孩</label><strong class="mistake">Type a whole number' in html
+        assert "&lt;乙&gt;" in html
+        kept = "doc_" + html.partition('value="doc_')[2].partition('"')[0]
+        typed |= {"answers.0.大人/小孩": "0", "answers.0.盖章件": kept, "file:answers.0.盖章件": ""}
+        await member.done(page, act, **typed)
+        (unit,) = await slip.table()
+        assert [file["title"] for file in unit["reply"]["files"]] == ["answers.0.盖章件"]
+        assert 'value="0"' in await member.html(page)
+
+
+async def test_a_draft_keeps_its_slip_until_somebody_removes_it(suite: Suite) -> None:
+    office = Reader(suite, "li", Role.SECRETARY)
+    draft = await office.api.post("/v1/circulars", a_circular(reply_slip=SLIP), 201)
+    path, star = f"{path_of(draft)}/draft", {"If-Match": "*"}
+    await office.api.ask("PUT", path, a_circular(), headers=star, expect=200)
+    assert 'name="answers.0.盖章件"' in await office.html(page_of(draft))
+    form = {"category": "policy", "title.zh": "题", "body.zh": "文", "audience.kind": "all"}
+    await office.done(page_of(draft), f"PUT {path[4:]}", etag="*", reply_slip="", **form)
+    assert (await office.api.get(path_of(draft)))["reply_slip"] is None
+
+
+async def test_replies_move_to_a_correction_and_are_erased_with_its_text(suite: Suite) -> None:
+    async with association(suite, 1) as story:
+        old, secretary = await Slip.issued(story), story.holder(Role.SECRETARY)
+        file = await old.stamped(0)
+        new = await Slip.issued(story, await secretary.act(old.circular, "correction", expect=201))
+        (unit,) = await new.table()
+        assert unit["is_outstanding"]
+        assert unit["reply"]["files"][0]["id"] in file
+        assert (await old.reply(0, STAYS, 409))["code"] == "reply_to_corrected"
+        await story.unit(0).post(f"/v1/inbox/{new.id}/acknowledgement")
+        assert not (await new.table())[0]["is_outstanding"]
+
+        waits = await secretary.act(new.circular, "blocking", {"reasons": "误发。"}, 202)
+        await story.holder(Role.REGISTRAR).agree(waits)
+        for slip in (old, new):
+            for reader, path in (
+                (story.unit(0), f"/v1/inbox/{slip.id}"),
+                (secretary, path_of(slip.circular)),
+                (secretary, f"/v1/notices/{slip.id}/replies"),
+            ):
+                assert "是否参加" not in (await reader.ask("GET", path, expect=200)).text
+        await secretary.get(file, 404)
+        assert (await new.reply(0, STAYS, 409))["code"] == "no_reply_asked"

@@ -1,0 +1,193 @@
+"""The receiver of a member's developer misses a weekend, and then has everything in order."""
+
+import asyncio
+import html
+import os
+import re
+import sys
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from deploy.demo.caller import Caller, path_of
+from shared.kernel.actor import Role
+from tests.integration.notifications.delivery.owners import said
+from tests.integration.notifications.delivery.test_example_receivers import program, running
+from tests.support.association import Story, association
+from tests.support.credentials import credential_of
+from tests.support.eventually import eventually
+from tests.support.ports import free_port
+from tests.support.receiving import Reply, confirming, receiving
+from tests.support.topologies import Suite
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+SECRET = "whsec_" + "A" * 43 + "="
+PROPOSAL = {
+    "base_version": 1,
+    "changes": [{"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}],
+    "title": {"zh": "修改第五条"},
+    "reasons": {"zh": "更为清楚。"},
+}
+
+
+async def issue(story: Story, count: int) -> None:
+    """Issue circulars to the first unit."""
+    secretary = story.holder(Role.SECRETARY)
+    for number in range(count):
+        circular = {
+            "category": "policy",
+            "title": {"zh": f"通知{number}"},
+            "body": {"zh": "请阅知。"},
+            "audience": {"kind": "members", "members": [story.units[0]]},
+        }
+        await secretary.act(await secretary.post("/v1/circulars", circular, expect=201), "issue")
+
+
+async def events_of(unit: Caller, type_: str, count: int) -> list[Any]:
+    """All events of a unit, as soon as ``count`` of them have this type."""
+
+    async def complete() -> list[Any]:
+        items = (await unit.get("/v1/events?limit=200"))["items"]
+        return items if sum(type_ in item["body"]["type"] for item in items) >= count else []
+
+    return await eventually(complete)
+
+
+@asynccontextmanager
+async def forwarding(command: str, folder: Path, **variables: str) -> AsyncIterator[list[str]]:
+    """Run a command of the documentation until the block ends. Yields the lines that it prints."""
+    path = f"{Path(sys.executable).parent}:{os.environ['PATH']}"  # noqa: TID251 - for curl
+    process = await asyncio.create_subprocess_exec(
+        *("bash", "-c", f"exec {command}"),
+        cwd=folder,
+        env={"PATH": path, **variables},
+        stdout=asyncio.subprocess.PIPE,
+    )
+    lines: list[str] = []
+
+    async def read() -> None:
+        assert process.stdout is not None
+        async for line in process.stdout:
+            lines.append(line.decode())  # noqa: PERF401 - the test reads them meanwhile
+
+    reader = asyncio.create_task(read())
+    try:
+        yield lines
+    finally:
+        process.kill()
+        await process.wait()
+        await reader
+
+
+async def until_printed(lines: list[str], words: str) -> None:
+    async def is_printed() -> bool:
+        return any(words in line for line in lines)
+
+    await eventually(is_printed)
+
+
+async def test_forwarding_catches_up_after_a_weekend(suite: Suite, tmp_path: Path) -> None:
+    """The command and the receiver are those of ``/docs/webhooks``. Both are off, and the receiver comes back last."""
+    page, port = (await suite.http.get("/docs/webhooks")).text, free_port()
+    (command,) = re.findall(r"<code>(gongyue webhooks listen .*?)</code>", page, re.DOTALL)
+    command = html.unescape(command).replace("3000", str(port))
+    url, receiver = str(suite.http.base_url).rstrip("/"), program("receiver.py")
+    async with association(suite, 1) as story:
+        unit = story.unit(0)
+        client_id, client_secret = await credential_of(url, story.units[0])
+        shell = {"URL": url, "CLIENT_ID": client_id, "CLIENT_SECRET": client_secret}
+        await issue(story, 1)
+        friday = await events_of(unit, "circular.issued", 1)
+        assert friday[0]["body"]["type"] == "membership.member.acceded.v1"
+        async with (
+            running(receiver, port, SECRET) as before,
+            forwarding(command, tmp_path, WEBHOOK_SECRET=SECRET, **shell) as printed,
+        ):
+            await until_printed(printed, friday[-1]["id"])
+        await issue(story, 3)
+        await story.days(3)
+        await issue(story, 1)
+        monday = await events_of(unit, "circular.issued", 5)
+        async with forwarding(command, tmp_path, WEBHOOK_SECRET=SECRET, **shell) as printed:
+            await until_printed(printed, "does not answer")
+            async with running(receiver, port, SECRET) as after:
+                await until_printed(printed, monday[-1]["id"])
+        expected = [f"{e['body']['type']} {e['body']['data']['url']}\n" for e in monday]
+        # The event that was under way at the break can come twice.
+        once = [*dict.fromkeys(expected)]
+        assert [*dict.fromkeys(before + after)][: len(once)] == once
+        assert expected[0] not in after
+
+
+async def test_an_outage_is_rehearsed_with_the_clock(suite: Suite) -> None:
+    """The receiver hangs up for six days. More webhooks wait than one run of a worker takes."""
+    async with association(suite, 1) as story, receiving(confirming) as receiver:
+        unit = story.unit(0)
+        body = {"target_url": receiver.url("in"), "event_types": ["notifications.circular.*"]}
+        endpoint = path_of(await unit.post("/v1/webhook-endpoints", body, expect=201))
+
+        async def until(path: str, **fields: Any) -> None:
+            async def is_so() -> bool:
+                return fields.items() <= (await unit.get(path)).items()
+
+            await eventually(is_so)
+
+        async def is_failing() -> bool:
+            seen = await story.holder(Role.OPERATOR).get(
+                endpoint.replace("webhook-endpoints", "receivers")
+            )
+            return bool(seen["failing_since"])
+
+        await until(endpoint, status="active")
+        (check,) = (await unit.get(f"{endpoint}/deliveries"))["items"]
+        receiver.behave = lambda _: Reply(cut=True)
+        await issue(story, 1)
+        await eventually(is_failing)
+        (first,) = (await unit.get(f"{endpoint}/deliveries?status=pending"))["items"]
+        await until(path_of(first), tried=2)
+        await story.days(3)
+        await until(path_of(first), tried=3)
+        await issue(story, 22)
+        assert (await unit.get(endpoint))["status"] == "active"
+        await story.days(3)
+        await until(endpoint, status="disabled", disabled_reason="failing")
+        await issue(story, 1)
+        events = await events_of(unit, "circular.issued", 24)
+        missed = [e["id"] for e in events if "circular.issued" in e["body"]["type"]]
+
+        async def is_quiet() -> bool:
+            return not (await unit.get(f"{endpoint}/deliveries?status=pending"))["items"]
+
+        receiver.behave = confirming
+        await unit.post(f"{endpoint}/enabling")
+        await until(endpoint, status="active")
+        await eventually(is_quiet)
+        receiver.received.clear()
+        await unit.post(f"{endpoint}/recovery", {"since": check["id"]}, expect=202)
+        await until(endpoint, is_recovering=False)
+        await eventually(is_quiet)
+        assert [request.webhook_id for request in receiver.received] == missed
+        times = [said(request)["timestamp"] for request in receiver.received]
+        assert times == sorted(times)
+        # The suite's time is days ahead of the machine's.
+        receiver.received.clear()
+        await unit.post(f"{endpoint}/recovery", {"since": times[-1]}, expect=202)
+        await until(endpoint, is_recovering=False)
+        await eventually(is_quiet)
+        assert [request.webhook_id for request in receiver.received] == missed[-1:]
+
+
+async def test_the_event_about_a_ballot_has_the_last_day_of_the_agenda(suite: Suite) -> None:
+    async with association(suite, 1) as story:
+        unit = story.unit(0)
+        proposal = await story.holder(Role.SECRETARY).post("/v1/proposals", PROPOSAL, expect=201)
+        await story.days(20)
+        events = await events_of(unit, "proposal.opened", 1)
+        (opened,) = (e["body"] for e in events if "proposal.opened" in e["body"]["type"])
+        agenda = (await unit.get("/v1/amendments-agenda"))["items"]
+        (due,) = (item for item in agenda if proposal["id"] in str(item))
+        assert opened["data"]["last_day"] == due["due_on"]

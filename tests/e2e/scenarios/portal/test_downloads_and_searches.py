@@ -1,0 +1,195 @@
+"""What people download has the words of the pages. What they type is understood in any spelling."""
+
+import csv
+import io
+import re
+from collections.abc import AsyncIterator
+from datetime import datetime, timedelta
+from html import unescape
+from typing import Any
+from urllib.parse import quote, unquote
+
+import openpyxl
+import pytest
+import pytest_asyncio
+
+from deploy.demo.caller import path_of
+from shared.kernel.actor import Role
+from tests.support.association import Story, association
+from tests.support.eventually import eventually
+from tests.support.postgres import ZONE
+from tests.support.reader import Reader, main_of, page_of
+from tests.support.topologies import Suite
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+A, B = range(2)
+FULL_WIDTH = {point: point + 0xFEE0 for point in range(0x21, 0x7F)} | {0x20: 0x3000}
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def story(suite: Suite) -> AsyncIterator[Story]:
+    async with association(suite, 3) as made:
+        yield made
+
+
+def rows_of(file: bytes) -> list[dict[str, str]]:
+    return list(csv.DictReader(io.StringIO(file.decode("utf-8-sig"), newline="")))
+
+
+async def sheet_on(reader: Reader, page: str, language: str, ending: str = "csv") -> bytes:
+    """The spreadsheet to which a page links."""
+    html = await reader.html(page, language)
+    (address,) = re.findall(rf'href="([^"]*/sheets/[^"]*\.{ending}[^"]*)"', html)
+    return await reader.file(unescape(address))
+
+
+async def checked(registrar: Reader, file: bytes, query: str = "") -> list[dict[str, Any]]:
+    """What an import would do with the rows of ``file``."""
+    headers = {"Content-Type": "application/octet-stream"}
+    path = f"/v1/imports?dry_run=true{query}"
+    job = await registrar.api.post(path, content=file, headers=headers, expect=202)
+
+    async def is_over() -> bool:
+        return bool((await registrar.api.get(path_of(job)))["finished_at"])
+
+    await eventually(is_over)
+    return await registrar.api.pages(f"{path_of(job)}/rows")
+
+
+@pytest.mark.usefixtures("story")
+@pytest.mark.parametrize(("language", "heading"), [("zh", "联系电话"), ("en", "Contact phone")])
+async def test_the_register_comes_back_with_a_change(
+    suite: Suite, language: str, heading: str
+) -> None:
+    registrar = Reader(suite, "registrar", Role.REGISTRAR)
+    file = await sheet_on(registrar, "/members", language)
+    assert not re.search(r"[a-z]_[a-z]+[,;]", re.sub(r"mem_\w+", "", file.decode())), "no keys"
+    assert [row["problems"] for row in await checked(registrar, file)] == [["already_member"]] * 3
+
+    workbook = await sheet_on(registrar, "/members", language, "xlsx")
+    book, changed = openpyxl.load_workbook(io.BytesIO(workbook)), io.BytesIO()
+    sheet = book.worksheets[0]
+    sheet.cell(2, [cell.value for cell in sheet[1]].index(heading) + 1, "+86 10 1234 5678")
+    book.save(changed)
+    rows = await checked(registrar, changed.getvalue(), "&has_changes=true")
+    assert [row["problems"] for row in rows] == [[]], "the others are unchanged"
+    changes = [(one["column"], one["new"]) for row in rows for one in row["changes"]]
+    assert changes == [("contact_phone", "+86 10 1234 5678")]
+    (job, *_) = (await registrar.api.get("/v1/imports"))["items"]
+    page = await registrar.text(page_of(job), language)
+    assert ("去导入" if language == "zh" else "Go on to the import") in page
+    assert f"{heading} {heading}" not in page
+    assert not re.search("名册记录|do not change", " ".join(job["left_out"]))
+    assert heading not in rows_of(await sheet_on(Reader(suite), "/members", language))[0]
+
+
+async def test_a_spreadsheet_has_names_words_and_local_times(
+    suite: Suite, story: Story, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Titles stay as they were typed, also one that is a word of the API and one that is a formula."""
+    monkeypatch.setattr("services.portal.api.MOST", 1)  # so that each list has several pages
+    for title in ("answered", "=1+1"):
+        body = {"title": title, "text": "请反映。"}
+        made = await story.unit(A).post("/v1/petitions", body, expect=201)
+    secretary = Reader(suite, "secretary", Role.SECRETARY)
+    latest, first = rows_of(await sheet_on(secretary, "/petitions?status=submitted", "zh"))
+    unit = await secretary.api.get(f"/v1/members/{story.units[A]}")
+    assert first["标题"] == "answered"
+    assert latest == {
+        "单位": unit["legal_name_zh"],
+        "标题": "'=1+1",
+        "正文": "请反映。",
+        "状态": "已提交",
+        "提交时间": f"{datetime.fromisoformat(made['created_at']).astimezone(ZONE):%Y-%m-%d %H:%M}",
+    }
+    empty = await secretary.file("/en/sheets/petitions.csv?status=answered")
+    assert empty.decode() == "\ufeffUnit,Title,Text,Status,Created\r\n"
+    assert (await suite.http.get("/en/sheets/petitions.csv")).status_code == 401
+
+    await story.dispute(A, B)
+    (row,) = rows_of(await sheet_on(Reader.of_unit(suite, story.units[A]), "/disputes", "zh"))
+    assert unit["legal_name_zh"] in row["当事人"]
+    assert re.fullmatch(r"答复争议: [\d-]{10} \(进行中\)", row["期限"])
+
+
+async def test_a_document_gets_its_ending(suite: Suite) -> None:
+    secretary = Reader(suite, "secretary", Role.SECRETARY)
+    draft = await secretary.api.post("/v1/circulars", circular("草稿"), expect=201)
+    await secretary.api.post(
+        f"{path_of(draft)}/documents?title=日程", content=b"%PDF-1", expect=201
+    )
+    (address,) = set(re.findall(r'href="(/files/[^"]+)"', await secretary.html(page_of(draft))))
+    assert unquote((await secretary.get(address)).headers["content-disposition"]).endswith(
+        "'日程.pdf"
+    )
+
+
+async def test_codes_are_shown_in_fours_and_typed_in_any_way(suite: Suite, story: Story) -> None:
+    anybody, unit = Reader(suite), story.units[B]
+    filed = await anybody.send("/oversight", "POST oversight-reports", text="未回避。")
+    (code,) = re.findall(r"<code>((?:\w{4} ){6}\w{4})</code>", filed.text)
+    assert code.replace(" ", "") not in filed.text
+    follow_up = "POST oversight-reports/follow-up"
+    for typed in (code.lower().replace(" ", "-"), code.translate(FULL_WIDTH)):
+        assert "no answer yet" in (await anybody.send("/oversight", follow_up, code=typed)).text
+    assert (await anybody.send("/oversight", follow_up, code=code[:-1])).status_code == 422
+
+    fields = {"name": "王芳", "kind": "entrusted", "scopes": "vote"}
+    invited = await Reader.of_unit(suite, unit).send(
+        f"/members/{unit}", f"POST members/{unit}/invitations", **fields
+    )
+    (code,) = re.findall(r"<code>((?:\w{4} ){6}\w{4})</code>", main_of(invited))
+    assert re.search(r"<code>http\S+/en/mandates</code>", invited.text)
+    typed = code.lower().translate(FULL_WIDTH)
+    used = await Reader(suite, "wang").send("/mandates", "POST claims", code=typed, name="王芳")
+    assert used.status_code == 303, main_of(used)
+
+
+def circular(title: str) -> dict[str, Any]:
+    texts = {"title": {"zh": title}, "body": {"zh": "正文。"}}
+    return {**texts, "category": "policy", "audience": {"kind": "all"}}
+
+
+async def test_a_circular_is_found_by_its_number_and_by_words_in_any_order(
+    suite: Suite, story: Story
+) -> None:
+    secretary, member = story.holder(Role.SECRETARY), story.unit(A)
+    for title in ("关于年会的通知", "关于网络安全检查的通知"):
+        draft = await secretary.post("/v1/circulars", circular(title), expect=201)
+        number = (await secretary.act(draft, "issue"))["number"]
+    year = number.split("-")[1]
+    assert number == f"C-{year}-002"
+    spellings = (number.translate(FULL_WIDTH), f"c{year}002", f"〔{year}〕2号", "No. 2")
+    lists = ((member, "circulars"), (member, "inbox"), (secretary, "notices"))
+    subject = f"回复：{number} 关于网络安全检查的通知（{'示例' * 60}有限公司）"
+    for typed in (number, *spellings, "检查 安全", "检查，网络", f"{number} 关于", subject):
+        for caller, path in lists:
+            found = (await caller.get(f"/v1/{path}?q={quote(typed)}"))["items"]
+            assert [one["number"] for one in found] == [number], (typed, path)
+    for typed in ("年会 安全", f"C-{year}-003", f"R-{year}-002", "-"):
+        assert (await member.get(f"/v1/circulars?q={quote(typed)}"))["items"] == []
+    page = await Reader.of_unit(suite, story.units[A]).html(f"/inbox?q={number}", "zh")
+    assert ("网络安全" in page, "年会" in page, 'name="q"' in page) == (True, False, True)
+
+    (notice,) = (await secretary.get(f"/v1/notices?q={number}"))["items"]
+    address = f"/en/sheets/notices/{notice['id']}/addressees.csv?status=outstanding"
+    file = await Reader(suite, "secretary", Role.SECRETARY).get(address)
+    assert f"{number}.csv" in file.headers["content-disposition"]
+    assert {row["Status"] for row in rows_of(file.content)} == {"not acknowledged"}
+
+
+async def test_a_circular_of_the_early_morning_stands_on_its_own_day(
+    suite: Suite, story: Story
+) -> None:
+    """In UTC, it is still the day before."""
+    now = datetime.fromisoformat((await story.public().get("/v1/test-clock"))["now"])
+    morning = (now.astimezone(ZONE) + timedelta(days=1)).replace(hour=7, minute=30, second=1)
+    step = {"days": (morning - now).days, "seconds": (morning - now).seconds}
+    await story.as_("dev:operator", Role.OPERATOR).post("/v1/test-clock", step)
+    secretary = Reader(suite, "secretary", Role.SECRETARY)
+    draft = await secretary.api.post("/v1/circulars", circular("清晨的通知"), expect=201)
+    await secretary.api.act(draft, "issue")
+    rows = rows_of(await sheet_on(secretary, "/circulars", "zh"))
+    (row,) = [row for row in rows if "清晨的通知" in row.values()]
+    assert row["发出时间"] == f"{morning:%Y-%m-%d} 07:30"

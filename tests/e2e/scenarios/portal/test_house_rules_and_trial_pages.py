@@ -1,0 +1,133 @@
+"""People find the house rules, and the pages say what waits, what is a draft and what a trial cannot do."""
+
+import re
+from typing import Any
+
+import httpx
+import jwt
+import pytest
+from markupsafe import Markup
+
+from deploy.trial.provider import DemonstrationProvider
+from shared.kernel.actor import Role
+from shared.kernel.rulebook import REFERENCE_RULEBOOK
+from tests.support.association import association
+from tests.support.eventually import eventually
+from tests.support.reader import Reader, main_of, page_of
+from tests.support.suite import SUITE
+from tests.support.topologies import Suite
+from tests.support.world import a_circular
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+VALUE = "rule_changes.0.value."
+
+
+async def change_rule(by: Reader, key: str, **value: Any) -> httpx.Response:
+    """Send the short form as a browser does: with what it holds, and the new value."""
+    page = f"/rulebook?rule={key}"
+    held = dict(re.findall(r'name="([^"]+)"[^>]*?\svalue="([^"]*)"', await by.html(page)))
+    typed = {f"{VALUE}{name}": one for name, one in value.items()}
+    return await by.send(page, held.pop("act"), **{**held, **typed, "reasons.zh": "工作需要。"})
+
+
+async def test_all_read_the_rules_in_words_and_only_secretaries_get_forms(suite: Suite) -> None:
+    secretary, registrar = Reader(suite, "s", Role.SECRETARY), Reader(suite, "r", Role.REGISTRAR)
+    text = await Reader(suite).text("/rulebook")
+    assert text.count("Art. ") == len(REFERENCE_RULEBOOK.entries)
+    assert "A second officer must agree: yes" in text
+    assert "Majority for an amendment: at least 2/3 of the members" in text
+    house = {e.key for e in REFERENCE_RULEBOOK.entries.values() if e.given_by == "house"}
+    assert set(re.findall(r'\?rule=([^"]+)', await secretary.html("/rulebook"))) == house
+    assert "?rule=" not in await registrar.html("/rulebook")
+    assert "<form" not in await secretary.html("/rulebook?rule=amendment.adoption")
+    assert 'href="/en/rulebook"' in await registrar.html("/pending-acts")
+    assert 'href="/en/rulebook"' in (await registrar.get("/en/agenda")).text
+
+
+@pytest.mark.parametrize(
+    ("key", "value", "said"),
+    [
+        ("dispute.answer_term", {"days": 20}, "Answer to the dispute” becomes: 20 days"),
+        ("holidays.CN", {"days": 1}, "(China)” becomes: yes"),
+        ("keeping.contacts", {"months": 36}, "out of use” becomes: 36 months"),
+        ("organ.four_eyes", {"numerator": 1}, "must agree” becomes: no"),
+        ("case.reminder_share", {"denominator": 3}, "becomes: after 1/3 of the term"),
+    ],
+)
+async def test_the_short_form_ends_on_an_act_that_waits_for_another_officer(
+    suite: Suite, key: str, value: dict[str, int], said: str
+) -> None:
+    author, second = Reader(suite, "s", Role.SECRETARY), Reader(suite, "r", Role.REGISTRAR)
+    sent = await change_rule(author, key, **value)
+    assert sent.status_code == 303, main_of(sent)
+    act = sent.headers["location"].removeprefix("/en")
+    assert "You entered this" in await author.text(act)
+    assert act not in await author.html("/agenda?mine=true")
+    assert "You entered this. It waits" in await author.text("/agenda")
+    assert act in await second.html("/agenda?mine=true")
+    assert act in await second.html("/rulebook")
+    page = await second.html(act)
+    assert said in Markup(page).striptags()
+    assert "工作需要。" in page.partition("<details")[0]
+    assert "becomes" not in await second.text(act, "zh")
+
+    async def is_told() -> bool:
+        return "两人决定的事项 ·" in await second.text("/inbox", "zh")
+
+    await eventually(is_told)
+    await author.done(act, f"POST {act[1:]}/retraction")
+
+
+async def test_a_refused_value_stays_in_the_short_form(suite: Suite) -> None:
+    sent = await change_rule(Reader(suite, "s", Role.SECRETARY), "dispute.answer_term", days=2)
+    assert sent.status_code == 422
+    assert all(part in main_of(sent) for part in ('role="alert"', 'value="2"', "工作需要。"))
+
+
+async def test_a_trial_says_why_roles_do_not_change(suite: Suite) -> None:
+    secretary = Reader(suite, "s", Role.SECRETARY)
+    named = await secretary.api.post("/v1/officers", {"name": "林晓", "account": "lin"}, 201)
+    for page in ("/officers", "/officers?do=new", f"{page_of(named)}?do=change"):
+        text = await secretary.text(page, "zh")
+        assert "试用时不能变更职务" in text
+        assert "唯一可见的案件" not in text
+    assert "departures" not in await secretary.text(page_of(named))
+
+
+async def test_a_member_of_the_example_keeps_its_place_in_the_bar(suite: Suite) -> None:
+    """The register, in which this unit is not, does not decide it."""
+    provider = DemonstrationProvider(suite.issuer, SUITE, suite.http, {"member-a": "mem_1"})
+    claims = jwt.decode(await provider.token_of("member-a"), options={"verify_signature": False})
+    assert claims["sub"] == "dev:mem_1"
+
+
+async def test_circulars_say_what_is_a_draft_corrected_or_blocked(suite: Suite) -> None:
+    async with association(suite, 1):
+        secretary = Reader(suite, "dev:secretary", Role.SECRETARY)
+        draft = a_circular(body={"zh": "六月三日。", "en": "The third of June."})
+        draft["acknowledgement_required"] = False
+        wrong = await secretary.api.post("/v1/circulars", draft, 201)
+        await secretary.api.act(wrong, "issue")
+        page = page_of(wrong)
+        etag = (await secretary.api.ask("GET", f"/v1{page}")).headers["etag"]
+        said = await secretary.done(
+            page, f"POST {page[1:]}/correction", etag=etag, mistake="日期。"
+        )
+        assert "You must still change and issue it" in said
+        copy = f"/circulars/{(await secretary.api.get(f'/v1{page}'))['correction_id']}"
+        for place in (copy, f"{copy}?do=issue"):
+            assert "The third of June." in await secretary.text(place, "zh")
+        form = await secretary.html(f"{copy}?do=PUT {copy[1:]}/draft", "zh")
+        assert "请同样更正" in form.partition("<details open>")[2]
+
+        await secretary.api.act(await secretary.api.get(f"/v1{copy}"), "issue")
+        text = await secretary.text(page, "zh")
+        assert [raw for raw in ("cir_", "dev:", "更正草稿", "谁尚未确认") if raw in text] == []
+        waits = await secretary.api.act(wrong, "blocking", {"reasons": "误发。"}, 202)
+        asked = await secretary.html(page_of(waits))
+        assert "erased for good" in asked
+        assert f'href="/en{page}"' in asked
+        await Reader(suite, "r", Role.REGISTRAR).api.agree(waits)
+        listed = await secretary.text("/circulars")
+        assert all(mark in listed for mark in ("blocked part", "was corrected", "is a correction"))

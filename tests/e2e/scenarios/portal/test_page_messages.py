@@ -1,0 +1,374 @@
+"""The pages say what a rule withholds, what an act is about, and what was answered."""
+
+import re
+from random import Random
+from typing import Any
+
+import pytest
+
+from deploy import verify
+from deploy.demo.association import CONDUCT, finding
+from deploy.demo.caller import if_match, path_of
+from deploy.demo.member_list import invented_identifier
+from shared.kernel.actor import Role
+from tests.support.association import association
+from tests.support.eventually import eventually
+from tests.support.reader import Reader, page_of
+from tests.support.receiving import confirming, receiving
+from tests.support.topologies import Suite
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+A, B, C = range(3)
+
+
+def withheld(resource: dict[str, Any]) -> dict[str, str]:
+    """The code of the rule for each withheld action. None of them is allowed."""
+    found = {one["action"]: one["code"] for one in resource["withheld_actions"]}
+    assert found.keys().isdisjoint(resource["allowed_actions"])
+    return found
+
+
+async def apply(applicant: Reader, seed: int, **but: Any) -> dict[str, Any]:
+    particulars = {
+        "legal_name_zh": f"北京第{seed}新成员有限公司",
+        "legal_name_en": f"Newcomer {seed} Ltd.",
+        "sectors": ["application_service"],
+        "legal_representative": "张磊",
+        "contact_email": "a@unit.example",
+    }
+    identifier = invented_identifier(Random(seed))
+    body = {"identifier": identifier, "particulars": particulars, "accepts_rules": True, **but}
+    made: dict[str, Any] = await applicant.api.post("/v1/applications", body, expect=201)
+    return made
+
+
+async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -> None:
+    """Before she submits it, on her home page, and on the proposal."""
+    who = "Who can: a secretary who neither proposed nor supported it."
+    async with association(suite) as story:
+        she, other = (Reader(suite, name, Role.SECRETARY) for name in ("she", "other"))
+        base = (await she.api.get("/v1/convention"))["version"]["version"]
+        change = {"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}
+        words = {"title": {"zh": "修改第五条"}, "reasons": {"zh": "更为清楚。"}}
+        draft = {"base_version": base, "changes": [change], **words}
+        for author in (she, Reader.of_unit(suite, story.units[A])):
+            kept = await author.api.post("/v1/proposal-drafts", draft, expect=201)
+            assert (who in await author.text(page_of(kept))) == (author is she)
+        proposal = await she.api.post("/v1/proposals", draft, expect=201)
+        path, page = path_of(proposal), page_of(proposal)
+        await story.days(16)
+        assert "投票中" in await she.text(page, "zh")
+        for member in await she.api.pages("/v1/members"):
+            await Reader.of_unit(suite, member["id"]).api.put(f"{path}/vote", {"choice": "for"})
+        unit = Reader.of_unit(suite, story.units[A])
+        said = await unit.done(page, f"PUT {page[1:]}/vote", choice="for")
+        assert "Next: Close of the ballot" in said
+        assert re.search("vote was counted</summary>[^/]+--receipt", await unit.html(page))
+        voter = Reader(suite, f"dev:{story.units[A]}", Role.BALLOT_OFFICER)
+        assert withheld(await voter.api.get(path)) == {"extension": "voter_extends"}
+        async with association(suite, 1) as later:
+            assert withheld(await later.unit(A).get(path)) == {"vote": "not_on_the_roll"}
+        await story.days(31)
+
+        assert withheld(await she.api.get(path)) == {"promulgation": "proposer_promulgates"}
+        for place in ("/", page):
+            assert "Not for you: Publish the amendment." in await she.text(place)
+            assert who in await she.text(place)
+            assert "Not for you" not in await other.text(place)
+        assert "可以办理的人：未提议、未附议的秘书。" in await she.text(page, "zh")
+        assert "then it is published by itself" in await other.text("/")
+        (link,) = re.findall('href="([^"]+receipt.json)"', await unit.html(page))
+        assert verify.run(await unit.file(f"{path}/record"), [await unit.file(link)])[0]
+        await other.api.post(f"{path}/promulgation", {})
+        assert withheld(await she.api.get(path)) == {}
+
+
+async def test_a_registrar_reads_why_an_application_cannot_be_approved(suite: Suite) -> None:
+    applicant, registrar = Reader(suite, "careless"), Reader(suite, "first", Role.REGISTRAR)
+    form = await applicant.html("/applications?do=new")
+    assert 'name="accepts_rules" value="true" required' in form
+    application = await apply(applicant, 1, accepts_rules=False)
+    for place in ("/", page_of(application)):
+        assert "Not for you: Approve. The application cannot be approved" in await registrar.text(
+            place
+        )
+    own = await Reader(suite, "careless", Role.REGISTRAR).api.get(path_of(application))
+    assert withheld(own)["refusal"] == "handler_is_party"
+
+
+async def test_a_returned_application_begins_with_what_is_missing(suite: Suite) -> None:
+    applicant, registrar = Reader(suite, "returned"), Reader(suite, "first", Role.REGISTRAR)
+    application = await apply(applicant, 21)
+    await registrar.api.act(application, "returning", {"missing": ["营业执照"]})
+    page = await applicant.html(page_of(application))
+    asked = ["营业执照", 'main" href="?do=resubmission', 'class="more"', application["identifier"]]
+    assert sorted(asked, key=page.index) == asked
+    assert f'{application["id"]}">Newcomer 21 Ltd.</a>' in await registrar.html("/applications")
+
+
+async def test_a_registrar_reads_that_her_own_entries_wait_for_another_one(suite: Suite) -> None:
+    async with association(suite, 1) as story:
+        she, other = (Reader(suite, name, Role.REGISTRAR) for name in ("first", "second"))
+        unit = await she.api.get(f"/v1/members/{story.units[A]}")
+        code = await she.api.act(unit, "claim-code", {"reasons": "代表已离职。"}, 201)
+        evidence = {"evidence": "来函〔2026〕第 8 号"}
+        await she.api.act(
+            unit, "correction", {"identifier": invented_identifier(Random(2)), **evidence}
+        )
+        await she.api.act(unit, "dissolution", evidence)
+        (mandate,) = await she.api.pages(f"{path_of(unit)}/representatives")
+        await she.api.act(mandate, "revocation", evidence)
+        ending, *_ = await she.api.pages("/v1/endings")
+        for place, acts in {
+            "/": ("Release", "Confirm"),
+            f"/claim-codes/{code['batch_id']}": ("Release",),
+            page_of(ending): ("Confirm",),
+            page_of(unit): ("Agree with the correction", "End the mandate of a person"),
+        }.items():
+            text = await she.text(place)
+            assert all(f"Not for you: {act}" in text for act in acts), text
+            assert "Who can: another registrar." in text
+            assert "Who can: another registrar." not in await other.text(place)
+        await other.api.post(f"/v1/claim-codes/{code['batch_id']}/release")
+        assert code["batch_id"] not in await other.html("/")
+        waits = f"Waits for a second registrar: {unit['legal_name_en']}"
+        for resource, action, body in (
+            (unit, "correction-confirmation", None),
+            (mandate, "revocation", evidence),
+        ):
+            assert waits in await she.text("/")
+            await other.api.act(resource, action, body)
+        assert waits not in await other.text("/")
+        await story.public().get("/v1/members?awaits_registrar=true", expect=403)
+
+
+async def test_case_officers_read_what_they_must_leave_to_a_colleague(suite: Suite) -> None:
+    async with association(suite, 2) as story:
+        she, other = (Reader(suite, name, Role.CASE_OFFICER) for name in ("opens", "judges"))
+        assert "Before you do this: Who opened" in await she.text("/violation-cases?do=new")
+        opening = {"respondent": story.units[B], "text": "抽查发现。", "allegations": [CONDUCT]}
+        case = await she.api.post("/v1/violation-cases", opening, expect=201)
+        assert withheld(case) == {"discontinuance": "took_part"}
+        await she.api.act(case, "assignment", {"capacity": "investigator", "no_conflict": True})
+        await she.api.act(case, "service", {"text": "请陈述意见。"})
+        await story.unit(B).act(case, "response", {"text": "没有补充。", "complete": True})
+        await she.api.act(
+            case, "findings", {"text": "调查结束。", "findings": [finding(1)], "intended": None}
+        )
+        for place in ("/", page_of(case)):
+            assert "Not for you: Decide." in await she.text(place)
+            assert "Not for you" not in await other.text(place)
+        assert withheld(await story.unit(B).get(path_of(case))) == {}
+
+        report = await story.report(A, B)
+        await she.api.act(report, "refusal", {"text": "没有证据。"})
+        await story.unit(A).act(report, "objection", {"text": "请再审查。"})
+        assert withheld(await she.api.get(path_of(report))).keys() == {
+            "opening",
+            "joining",
+            "refusal",
+        }
+        assert withheld(await other.api.get(path_of(report))) == {}
+
+
+async def test_the_last_day_to_sign_stands_with_those_who_can_sign(suite: Suite) -> None:
+    colleague, boss, agent = (Reader(suite, name) for name in ("colleague", "boss", "agent"))
+    application = await apply(colleague, 3, legal_representative_subject={"sub": "boss"})
+    await Reader(suite, "first", Role.REGISTRAR).api.act(application, "approval")
+    term, waits = (
+        "Signature to join: Newcomer 3 Ltd. by ",
+        "Not for you: Sign and join",
+    )
+    assert term in await boss.text("/")
+    assert waits not in await boss.text("/")
+    for place in ("/", page_of(application)):
+        assert waits in await colleague.text(place)
+    assert term not in await agent.text("/")
+    mandate = {"name": "李娜", "subject": {"sub": "agent"}, "valid_from": "2020-01-01T00:00:00Z"}
+    await colleague.api.act(application, "mandate", mandate)
+    assert term in await agent.text("/")
+
+
+async def test_a_unit_reads_the_offers_among_which_it_accepts_one(suite: Suite) -> None:
+    """Not its own, which is the latest, and none that was replaced or refused."""
+    async with association(suite, 3) as story:
+        dispute = await story.dispute(A, B, C)
+        she, form = Reader.of_unit(suite, story.units[B]), f"{page_of(dispute)}?do=acceptance"
+
+        async def choices() -> str:
+            return (await she.html(form)).partition("<form")[2].partition("</form>")[0]
+
+        assert "No offer is open to your unit." in await she.text(form)
+        for place, text in ((A, "旧方案"), (A, "赔偿一万元"), (C, "各担费用"), (B, "我方方案")):
+            await story.do(story.unit(place), dispute, "offer", text=text)
+        assert re.findall('class="text">(.*?)<', await choices()) == ["赔偿一万元", "各担费用"]
+        assert " checked" not in await choices()
+        await story.do(story.unit(A), dispute, "offer-refusal", offer=4)
+        assert re.findall(r'value="(\d)" required( checked)?', await choices()) == [
+            ("3", " checked")
+        ]
+        done = await she.send(form, f"POST {page_of(dispute)[1:]}/acceptance", offer="3")
+        assert done.status_code == 303
+
+
+async def test_the_page_of_an_act_shows_what_it_is_about(suite: Suite) -> None:
+    applicant, registrar = Reader(suite, "signs"), Reader(suite, "first", Role.REGISTRAR)
+    secretary = Reader(suite, "she", Role.SECRETARY)
+
+    async def above_the_button(reader: Reader, resource: dict[str, Any], action: str) -> str:
+        page, button, _ = (await reader.html(f"{page_of(resource)}?do={action}")).partition("<form")
+        assert button
+        return page
+
+    application = await apply(applicant, 4)
+    assert application["identifier"] in await above_the_button(registrar, application, "approval")
+    await registrar.api.act(application, "approval")
+    instrument = await above_the_button(applicant, application, "instrument")
+    assert "Newcomer 4 Ltd. accedes to this convention" in instrument
+    convention = await applicant.api.get("/v1/convention")
+    for provision in convention["provisions"]:
+        assert all(line in instrument for line in provision["texts"]["zh"].splitlines())
+
+    async with association(suite, 2) as story:
+        change = {"kind": "replace", "id": "art_6", "texts": {"zh": "另一条文。"}}
+        words = {"title": {"zh": "修改第六条"}, "reasons": {"zh": "更为清楚。"}}
+        draft = {"base_version": convention["version"]["version"], "changes": [change], **words}
+        proposal = await story.unit(A).post("/v1/proposals", draft, expect=201)
+        supporter = Reader.of_unit(suite, story.units[B])
+        assert "另一" in await above_the_button(supporter, proposal, "support")
+        unit = await registrar.api.get(f"/v1/members/{story.units[A]}")
+        await registrar.api.act(unit, "dissolution", {"evidence": "登记机关公告"})
+        ending, *_ = await registrar.api.pages("/v1/endings")
+        second = Reader(suite, "second", Role.REGISTRAR)
+        assert "登记机关公告" in await above_the_button(second, ending, "confirmation")
+
+    content = {
+        "title": {"zh": "关于自查的通知"},
+        "body": {"zh": "请于月底前自查。"},
+        "category": "policy",
+        "audience": {"kind": "all"},
+    }
+    circular = await secretary.api.post("/v1/circulars", content, expect=201)
+    assert "请于月底前自查。" in await above_the_button(secretary, circular, "issue")
+    await secretary.api.act(circular, "issue")
+    made = await secretary.send(
+        page_of(circular), f"POST {page_of(circular)[1:]}/correction", etag="*"
+    )
+    correction = (await secretary.api.get(path_of(circular)))["correction_id"]
+    assert made.headers["location"] == f"/en/circulars/{correction}"
+
+
+async def test_only_ballots_are_voted_on_in_chinese(suite: Suite) -> None:
+    async with association(suite, 1) as story:
+        customer, officer = Reader(suite, "customer"), Reader(suite, "asks", Role.CASE_OFFICER)
+        alleged = {
+            "citation": "第十三条",
+            "facts": "泄露数据。",
+            "from_on": "2026-01-01",
+            "to_on": "2026-02-01",
+        }
+        told = {"respondent": story.units[A], "text": "请查处。", "allegations": [alleged]}
+        report = await customer.api.post("/v1/reports", told, expect=201)
+        asked = {"text": "请自查。", "provisions": ["art_13"], "audience": {"kind": "all"}}
+        inspection = await officer.api.post("/v1/inspections", asked, expect=201)
+        for reader, matter in ((customer, report), (officer, inspection)):
+            for place in (page_of(matter), page_of(matter).rpartition("/")[0]):
+                text = await reader.text(place, "zh")
+                assert "进行中" in text
+                assert not re.search("投票|tip", text)
+        assert "立案" not in await officer.text(page_of(inspection), "zh")
+
+
+async def test_only_registrars_are_asked_whether_a_unit_can_be_reached(suite: Suite) -> None:
+    async with association(suite, 1) as story:
+        form = f"/members/{story.units[A]}?do=change"
+        assert 'name="unreachable"' in await Reader(suite, "first", Role.REGISTRAR).html(form)
+        assert 'name="unreachable"' not in await Reader.of_unit(suite, story.units[A]).html(form)
+
+
+async def test_a_lawyer_of_both_sides_is_asked_who_has_agreed(suite: Suite) -> None:
+    async with association(suite, 2) as story:
+        mandate = {
+            "kind": "entrusted",
+            "name": "李律师",
+            "subject": {"sub": "lawyer"},
+            "scopes": ["cases"],
+        }
+        for place in (A, B):
+            await story.unit(place).post(
+                f"/v1/members/{story.units[place]}/representatives", mandate, 201
+            )
+        for_a, for_b = (Reader(suite, "lawyer", member=unit) for unit in story.units)
+        dispute = await story.dispute(A, B)
+
+        async def is_known() -> bool:
+            answers = [await side.api.ask("GET", path_of(dispute)) for side in (for_a, for_b)]
+            return all(answer.is_success for answer in answers)
+
+        await eventually(is_known)
+        await story.do(for_a.api, dispute, "offer", text="赔偿一万元。")
+        form, act = f"{page_of(dispute)}?do=acceptance", f"POST {page_of(dispute)[1:]}/acceptance"
+        asked = await for_b.send(form, act, offer="2")
+        assert asked.status_code == 422
+        assert "You have also acted for another side" in asked.text
+        assert len(await story.docket(story.unit(B), dispute)) == 2
+        await for_b.send(form, act, offer="2", text="王总已同意。")
+        *_, accepted, settled = await story.docket(story.unit(B), dispute)
+        assert (accepted["text"], settled["action"]) == ("王总已同意。", "settlement")
+
+
+async def test_a_buyer_keeps_or_ends_what_the_seller_has_left(suite: Suite) -> None:
+    async with association(suite, 1) as story:
+        (unit,) = story.units
+        seller, buyer = Reader.of_unit(suite, unit), Reader(suite, "buyer", member=unit)
+        path, page = f"/v1/members/{unit}", f"/members/{unit}"
+        mandate = {"kind": "entrusted", "name": "卖方律师", "scopes": ["all"]}
+        lawyer = await seller.api.post(
+            f"{path}/representatives", {**mandate, "subject": {"sub": "counsel"}}, 201
+        )
+        counsel = Reader(suite, "counsel", member=unit)
+        await counsel.api.post(f"{path}/invitations", {**mandate, "name": "律师助理"}, 201)
+        assert "Not for you: Remove the representative" in await counsel.text(page)
+        async with receiving(confirming) as receiver:
+            hook = await seller.api.post(
+                "/v1/webhook-endpoints", {"target_url": receiver.url("seller")}, 201
+            )
+        before = await seller.api.get(path)
+        assert "still has all powers" not in await seller.text(page)
+        change = {"legal_representative": "买方王总"}
+        await seller.api.ask("PATCH", path, change, headers=if_match(before), expect=200)
+
+        old = before["contact"]["legal_representative"]
+        warning = f"names 买方王总 as the legal representative, but {old} still has all powers"
+        for reader, place in (
+            (seller, "/"),
+            (counsel, page),
+            (Reader(suite, "first", Role.REGISTRAR), page),
+        ):
+            assert warning in await reader.text(place)
+            assert f"{old} can hand over" in await reader.text(place)
+        assert "买方王总" not in await Reader(suite).text(page)
+
+        successor = {"kind": "legal_representative", "name": "买方王总", "scopes": ["all"]}
+        invitation = await seller.api.post(f"{path}/invitations", successor, 201)
+        await buyer.api.post("/v1/claims", {"code": invitation["code"]}, 201)
+
+        async def is_known() -> bool:
+            return (await buyer.api.ask("GET", "/v1/webhook-endpoints")).is_success
+
+        await eventually(is_known)
+        assert "still has all powers" not in await buyer.text(page)
+        assert "You have taken over this unit" in await buyer.text("/")
+        assert "You have taken over this unit" not in await counsel.text("/")
+        await counsel.api.post(f"{path}/takeover", expect=403)
+        left = await buyer.text(f"{page}?do=takeover")
+        for one in ("卖方律师", "律师助理", hook["target_url"], before["contact"]["contact_email"]):
+            assert one in left
+        await buyer.send(page, f"POST {page_of(lawyer)[1:]}/removal")
+        assert "卖方律师" not in await buyer.text(f"{page}?do=takeover")
+        await buyer.send(page, f"POST members/{unit}/takeover")
+        assert "You have taken over this unit" not in await buyer.text("/")
+        again = {**successor, "name": "王总", "subject": {"sub": "buyer"}}
+        await buyer.api.post(f"{path}/representatives", again, 201)
+        assert "takeover" not in (await buyer.api.get(path))["allowed_actions"]

@@ -1,0 +1,277 @@
+"""The home page says what waits, and the page after an act says what comes next."""
+
+import re
+from collections.abc import AsyncIterator
+from html import unescape
+from typing import Any
+
+import httpx
+import pytest
+import pytest_asyncio
+from markupsafe import Markup
+from starlette.applications import Starlette
+
+from deploy.demo.association import NO_CONFLICT, TEXT, finding
+from deploy.demo.caller import path_of
+from services.portal.app import Portal
+from services.portal.home import MOST_DUTIES, MOST_UNITS
+from services.portal.sign_in import MEMBER, TOKEN, SignIn
+from shared.kernel.actor import Role
+from shared.kernel.ids import short_id
+from tests.support.association import Story, association, with_convention
+from tests.support.convention import an_import
+from tests.support.eventually import eventually
+from tests.support.postgres import ZONE, TestPostgres
+from tests.support.reader import Reader, main_of, page_of
+from tests.support.topologies import Suite, embedded
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+A, B, C = range(3)
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def suite(postgres: TestPostgres) -> AsyncIterator[Suite]:
+    """All services in one process, without members and without a text, as the first test needs them."""
+    async with embedded(postgres) as suite:
+        yield suite
+
+
+async def lines(reader: Reader, heading: str = "Waiting for you") -> list[str]:
+    """The lines under a heading of the home page."""
+    section = (await reader.html("/")).partition(f">{heading}</h")[2].partition("</section>")[0]
+    return [Markup(line).striptags() for line in re.findall(r"<li.*?</li>", section, re.S)]
+
+
+async def about(reader: Reader, matter: dict[str, Any]) -> list[str]:
+    return [line for line in await lines(reader) if short_id(matter["id"]) in line]
+
+
+async def issue_circular(story: Story, **audience: Any) -> None:
+    secretary, words = story.holder(Role.SECRETARY), {"zh": "请执行。", "en": "Read me"}
+    draft = {"category": "regulation", "title": words, "body": words, "audience": audience}
+    made = await secretary.post(
+        "/v1/circulars", {**draft, "acknowledgement_required": True}, expect=201
+    )
+    await secretary.act(made, "issue")
+
+
+async def check_a_text(secretary: Reader) -> None:
+    """The check brings the filled form back, which imports."""
+    text = '第一章 总则\n第一条 "甲" & <乙>。\n又一款。\n第二条 丙。'
+    page, fields = "/convention?do=imports", {"text": text, "title.zh": "公约"}
+    form = main_of(await secretary.send(page, "POST convention/imports", more="check", **fields))
+    assert '第一条 "甲" & <乙>。' in unescape(form.partition("<textarea")[2])
+    assert "Done: Import" in await secretary.done(page, "POST convention/imports", **fields)
+    await secretary.api.post("/v1/convention/imports", an_import(), expect=201)  # for other tests
+
+
+async def test_an_association_and_its_members_are_led_through_their_first_steps(
+    suite: Suite,
+) -> None:
+    async def done(reader: Reader) -> list[bool]:
+        return ["✓" in line for line in await lines(reader, "First steps")]
+
+    async def follow_links(reader: Reader) -> None:
+        steps = (await reader.html("/")).partition("First steps")[2].partition("</section>")[0]
+        for link in re.findall('href="/en([^"]+)"', steps):
+            assert "<form" in await reader.html(unescape(link)) or "?" not in link
+
+    officer = Reader(suite, "founder", Role.SECRETARY, Role.REGISTRAR)
+    assert await done(officer) == [False] * 6
+    assert "Nothing waits" not in await officer.text("/")
+    await follow_links(officer)
+    await check_a_text(officer)
+    await with_convention(suite)
+    async with association(suite, 1) as story:
+        assert await done(officer) == [False, False, True, True, True, False]
+        steps = await lines(Reader(suite, "secretary", Role.SECRETARY), "First steps")
+        assert ["seen only by" in step for step in steps] == [n == 3 for n in range(6)]
+        await officer.api.put("/v1/association", {"name_zh": "示例协会"})
+        await officer.api.post("/v1/officers", {"name": "林晓", "account": "founder"}, 201)
+        await issue_circular(story, kind="all")
+        assert await done(officer) == []
+
+        member = Reader.of_unit(suite, story.units[A])
+        assert await done(member) == [False] * 3
+        await follow_links(member)
+        assert "<details><summary>Get only some" in await member.html("/webhook-endpoints?do=new")
+        invited = {"kind": "entrusted", "name": "李敏", "scopes": ["all"]}
+        await member.api.post(f"/v1/members/{story.units[A]}/invitations", invited, expect=201)
+        assert await done(member) == [True, False, False]
+        assert "<svg" in await Reader(suite).html("/")
+        assert "<svg" not in await member.html("/")
+
+
+async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> None:
+    await with_convention(suite)
+    async with association(suite, 3) as story:
+        unit = Reader.of_unit(suite, story.units[B])
+        officer = Reader(suite, "had no part", Role.CASE_OFFICER)
+        secretary = Reader(suite, "did not propose", Role.SECRETARY)
+        authority = Reader(suite, "authority", Role.AUTHORITY)
+        change = {"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}
+        draft = {"base_version": 1, "changes": [change], "title": {"zh": "修改"}}
+        proposal = await story.holder(Role.SECRETARY).post(
+            "/v1/proposals", {**draft, "reasons": {"zh": TEXT}}, expect=201
+        )
+        assert await lines(unit) == []  # the ballot is not open yet
+
+        decided, unanswered = await story.case(A), await story.case(B)
+        for case in (decided, unanswered):
+            await story.take(1, case, "investigator")
+            await story.do(story.officer(1), case, "service", text=TEXT)
+        await story.do(story.unit(A), decided, "response", text=TEXT, complete=True)
+        assert await about(officer, decided) == []
+        found = {"text": TEXT, "findings": [finding(1)], "intended": None}
+        await story.do(story.officer(1), decided, "findings", **found)
+        assert await about(officer, decided) != []  # the investigator cannot decide
+        await story.do(story.unit(A), decided, "response", text=TEXT, complete=True)
+        await story.take(2, decided, "decider")
+        await story.do(story.officer(2), decided, "decision", text=TEXT, measure=None)
+        await issue_circular(story, kind="all")
+        await story.days(16)
+        for member in await story.public().pages("/v1/members"):
+            voter = Reader.of_unit(suite, member["id"]).api
+            await voter.put(f"{path_of(proposal)}/vote", {"choice": "for"})
+        await story.days(65)
+        await story.dispute(A, B)
+
+        *late, running = await lines(unit)
+        assert sorted(line.partition(":")[0] for line in late) == ["Acknowledgement", "Response"]
+        assert all("Overdue · was due on" in line for line in late)
+        assert running.startswith("Answer to the dispute")
+        assert "Overdue" not in running
+        assert "Read me" not in " ".join(await lines(unit, "Unread news"))
+        for reader in (officer, authority):
+            (line,) = await about(reader, decided)
+            assert re.match("Publication: .* Overdue · was due on", line)
+        assert (await secretary.api.get(path_of(proposal)))["status"] == "promulgated"
+        # A program that does not ask for them finds the running terms on its first page.
+        (first,) = (await unit.api.get("/v1/cases-agenda?mine=true&limit=1"))["items"]
+        assert first["rule"] == "dispute.answer_term"
+        assert (await unit.api.get("/v1/notifications-agenda"))["items"] == []
+        assert (await secretary.api.get("/v1/amendments-agenda"))["items"] == []
+
+        await story.do(story.unit(B), unanswered, "response", text=TEXT)
+        (notice,) = await unit.api.pages("/v1/inbox?unacknowledged=true")
+        await unit.api.post(f"{path_of(notice)}/acknowledgement")
+        await story.do(story.officer(2), decided, "publication", text={"zh": TEXT})
+        assert await lines(unit) == [running]
+        assert await about(officer, decided) == await about(authority, decided) == []
+        assert await lines(secretary) == []
+
+
+async def test_many_missed_duties_do_not_crowd_out_a_running_one(suite: Suite) -> None:
+    await with_convention(suite)
+    async with association(suite, 1) as story:
+        for _ in range(MOST_DUTIES):
+            await issue_circular(story, kind="members", members=[story.units[A]])
+        await story.days(16)
+        await issue_circular(story, kind="members", members=[story.units[A]])
+        found = await lines(Reader.of_unit(suite, story.units[A]))
+        late = ["Overdue" in line for line in found if line.startswith("Acknowledgement")]
+        assert late == [True] * MOST_DUTIES + [False]
+
+
+async def test_a_party_reads_whose_turn_it_is_and_has_a_duty_only_in_its_own(suite: Suite) -> None:
+    await with_convention(suite)
+    async with association(suite, 3) as story:
+        first, second = (Reader.of_unit(suite, story.units[place]) for place in (A, B))
+        dispute, _ = await story.dispute(A, B), await story.dispute(C, B)
+        page = page_of(dispute)
+        assert [len(await about(party, dispute)) for party in (first, second)] == [0, 1]
+
+        said = await second.done(page, f"POST {page[1:]}/response", text=TEXT)
+        assert said.count("Answer to the dispute") == 1  # and not that of the other dispute
+        assert re.search(r"Who: the other side · by \d+ \w+ \d+ · then the dispute ends", said)
+        assert "You can do so several times" not in said
+        assert [len(await about(party, dispute)) for party in (first, second)] == [1, 0]
+
+        await story.do(story.unit(A), dispute, "mediation-consent")
+        said = await second.done(page, f"POST {page[1:]}/mediation-consent")
+        assert "Next: Mediation · Who: a mediator (nobody has it yet) · by " in said
+        assert await about(first, dispute) == await about(second, dispute) == []
+        await story.do(story.mediator(), dispute, "assignment", **NO_CONFLICT)
+        assert [len(await about(party, dispute)) for party in (first, second)] == [1, 1]
+
+        await story.do(story.mediator(), dispute, "offer", text=TEXT)
+        offer = (await first.api.pages(f"{path_of(dispute)}/docket"))[-1]["number"]
+        said = await first.done(page, f"POST {page[1:]}/acceptance", offer=offer)
+        assert "Next: Mediation · Who: the other side" in said
+        assert [len(await about(party, dispute)) for party in (first, second)] == [0, 1]
+        await story.do(story.unit(B), dispute, "response", text=TEXT)
+        assert await about(first, dispute) == []
+
+        said = await first.done("/petitions", "POST petitions", title="建议", text=TEXT)
+        assert "Status now: submitted. Next: Answer a member · Who: a secretary" in said
+
+
+async def test_a_person_sees_the_duties_of_all_units_and_acts_for_the_right_one(
+    suite: Suite,
+) -> None:
+    await with_convention(suite)
+    async with association(suite, MOST_UNITS + 1) as story:
+        counsel = Reader(suite, "counsel", member=story.units[A])
+
+        async def entrust(place: int) -> None:
+            mandate = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "counsel"}}
+            path = f"/v1/members/{story.units[place]}/representatives"
+            await story.unit(place).post(path, {**mandate, "scopes": ["all"]}, expect=201)
+
+        for place in (A, B):
+            await entrust(place)
+        dispute = await story.dispute(C, B)
+        (line,) = await eventually(lambda: about(counsel, dispute))
+        unit = await story.public().get(f"/v1/members/{story.units[B]}")
+        assert line.endswith(f"for {unit['legal_name_en']}")
+        button = r'<form method="post" action="([^"]+)"><button name="act_for" value="(\w+)"'
+        ((action, member),) = re.findall(button, await counsel.html("/"))
+        switched = await counsel.send(f"/{action}", "", act_for=member)
+        assert switched.headers["location"] == f"/en{page_of(dispute)}"
+        assert switched.cookies[MEMBER] == story.units[B]
+
+        assert unit["legal_name_en"] not in (await counsel.get("/en/log")).text
+        assert f'name="acting_for" value="{story.units[A]}"' in await counsel.html(
+            "/petitions?do=new"
+        )
+        as_other = Reader(suite, "counsel", member=story.units[B])
+        assert f"For <b>{unit['legal_name_en']}</b>" in (await as_other.get("/en/log")).text
+        petition = {"acting_for": story.units[A], "title": "建议", "text": TEXT}
+        kept = await as_other.send("/petitions", "POST petitions", **petition)
+        assert (kept.status_code, await as_other.api.pages("/v1/petitions")) == (409, [])
+        assert all(text in kept.text for text in (*petition.values(), "changed for whom you act"))
+        assert (await counsel.send("/petitions", "POST petitions", **petition)).status_code == 303
+
+        assert "leaves out" not in await counsel.text("/")
+        for place in range(C, MOST_UNITS + 1):
+            await entrust(place)
+        assert "This list leaves out 1 of the units" in await counsel.text("/")
+
+
+async def home_without(suite: Suite, unit: str, paths: str) -> str:
+    """The home page of a unit while the network does not reach the ``paths`` of the API."""
+
+    async def network(request: httpx.Request) -> httpx.Response:
+        if re.match(f"/v1/({paths})", request.url.path):
+            raise httpx.ConnectError("away")
+        return await suite.http.send(request)
+
+    api = httpx.AsyncClient(transport=httpx.MockTransport(network), base_url=suite.http.base_url)
+    sign_in = SignIn(api, api, provider="", client_id="", audience="", url="", roles_claim="roles")
+    pages = httpx.ASGITransport(Starlette(routes=Portal(api, list, ZONE, "", sign_in).routes()))
+    cookies = {TOKEN: suite.issuer.token(sub=f"dev:{unit}"), MEMBER: unit}
+    async with httpx.AsyncClient(transport=pages, base_url="http://x", cookies=cookies) as they:
+        return (await they.get("/en/")).raise_for_status().text
+
+
+async def test_a_service_that_is_away_hides_only_its_own_duties(suite: Suite) -> None:
+    await with_convention(suite)
+    async with association(suite, 2) as story:
+        dispute, unit = await story.dispute(A, B), story.units[B]
+        for paths in ("convention|rulebook|amendments", "register|member|mandates|applications"):
+            page = await home_without(suite, unit, paths)
+            assert short_id(dispute["id"]) in page
+            assert "may be incomplete" in page
+        assert "Nothing waits" not in await home_without(suite, unit, ".")
+        assert "may be incomplete" not in await Reader.of_unit(suite, unit).text("/")

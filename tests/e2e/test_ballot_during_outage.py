@@ -1,0 +1,101 @@
+"""A ballot closes on time and is counted, even if other parts of the deployment are down (Art. 27)."""
+
+import asyncio
+from io import StringIO
+
+import httpx
+import pytest
+from rich.console import Console
+from sqlalchemy import text
+
+from deploy.demo.caller import Caller
+from deploy.demo.member_list import invented_member_list
+from deploy.demo.published import published
+from deploy.demo.story import Demo
+from deploy.demo.systems import MembersSystems
+from shared.db.wakeups import NOTIFY, Topic
+from shared.kernel.actor import Role
+from tests.support.broker import RabbitNode
+from tests.support.eventually import eventually
+from tests.support.postgres import TestPostgres
+from tests.support.topologies import SeparateSuite, separate
+from tests.unit.amendments.ballots import recounted
+
+MEMBERS, AGREEING = 12, 9
+NOTICE_DAYS, VOTING_DAYS = 16, 31
+PROPOSAL = {
+    "base_version": 1,
+    "changes": [{"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}],
+    "title": {"zh": "修改第五条"},
+    "reasons": {"zh": "更为清楚。"},
+}
+
+
+async def members_of(suite: SeparateSuite) -> list[str]:
+    """Import some members. Returns their ids."""
+    demo = Demo(
+        suite.http,
+        suite.issuer,
+        suite.advance,
+        MembersSystems(),
+        Console(file=StringIO()),
+        member_list=invented_member_list(MEMBERS),
+    )
+    await demo.import_members()
+    page = (await suite.http.get("/v1/members")).json()
+    return [member["id"] for member in page["items"]]
+
+
+async def vote(suite: SeparateSuite, unit: str, path: str) -> httpx.Response:
+    """Vote in favour as ``unit``."""
+    headers = {"Authorization": f"Bearer {suite.issuer.token(sub=f'dev:{unit}')}"}
+    return await suite.http.put(f"{path}/vote", json={"choice": "for"}, headers=headers)
+
+
+async def let_time_pass(suite: SeparateSuite, days: int) -> None:
+    """Advance the clock in all databases. The running services do what falls due."""
+    for database in suite.databases.values():
+        async with database.begin() as work:
+            await work.run(
+                text(f"UPDATE test_clock SET advance = advance + interval '{days} days'")
+            )
+            await work.run(NOTIFY, topics=[Topic.TIMERS], sender="")
+
+
+@pytest.mark.rabbit
+@pytest.mark.parametrize("down", ["broker", pytest.param("membership", marks=pytest.mark.soak)])
+async def test_a_ballot_is_decided_while_membership_or_the_broker_is_down(
+    down: str, postgres: TestPostgres, breakable_rabbit: RabbitNode
+) -> None:
+    """The amendments service is killed too: between two votes, and if membership is down also after the close."""
+    async with separate(postgres, breakable_rabbit) as suite:
+        units = await members_of(suite)
+        secretary = Caller(
+            suite.http, suite.issuer.token(sub="dev:secretary", roles=[Role.SECRETARY])
+        )
+        text = published(await secretary.get("/v1/convention"))
+        await secretary.post("/v1/convention/imports", text, expect=201)
+        proposal = await secretary.post("/v1/proposals", PROPOSAL, expect=201)
+        path = f"/v1/proposals/{proposal['id']}"
+        await suite.advance(NOTICE_DAYS)
+        receipts = [(await vote(suite, unit, path)).json() for unit in units[:6]]
+        await suite.kill("amendments")
+        receipts += [(await vote(suite, unit, path)).json() for unit in units[6:AGREEING]]
+        if down == "broker":
+            await asyncio.to_thread(breakable_rabbit.kill)
+        else:
+            await suite.stop("membership")
+        await let_time_pass(suite, VOTING_DAYS)
+        late = await vote(suite, units[10], path)
+        assert (late.status_code, late.json()["code"]) == (409, "voting_closed")
+        if down == "membership":
+            await suite.kill("amendments")
+
+        async def is_decided() -> bool:
+            return bool((await secretary.get(path))["status"] == "adopted")
+
+        await eventually(is_decided, within=60)
+        record = (await suite.http.get(f"{path}/record")).json()
+        seal = (await secretary.get(path))["seal"]
+        assert recounted(record, receipts=receipts, seal=seal).faults == []
+        assert len(record["votes"]) == AGREEING

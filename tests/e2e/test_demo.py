@@ -1,0 +1,109 @@
+"""Runs the demonstration in one process and in separate processes, then checks that no data were lost.
+
+The daily tests run it with the commands of the tour.
+"""
+
+import asyncio
+from collections.abc import AsyncIterator
+from io import StringIO
+
+import asyncpg
+import pytest
+from rich.console import Console
+
+from deploy.demo.member_list import invented_member_list
+from deploy.demo.story import Demo
+from deploy.demo.systems import MembersSystems
+from tests.support.broker import RabbitNode
+from tests.support.eventually import eventually
+from tests.support.losses import Rows, counted, losses
+from tests.support.postgres import TestPostgres
+from tests.support.topologies import Suite, embedded, separate
+
+pytestmark = pytest.mark.soak
+
+MEMBERS = 60
+
+
+@pytest.fixture(params=["embedded", pytest.param("separate", marks=pytest.mark.rabbit)])
+async def suite(request: pytest.FixtureRequest, postgres: TestPostgres) -> AsyncIterator[Suite]:
+    if request.param == "embedded":
+        async with embedded(postgres) as running:
+            yield running
+    else:
+        async with separate(postgres, request.getfixturevalue("rabbit")) as running:
+            yield running
+
+
+def rows_on(postgres: TestPostgres) -> Rows:
+    """A function that runs a query in a service's database. Call it in another thread, as it has its own event loop."""
+
+    async def ask(database: str, query: str) -> set[str]:
+        connection = await asyncpg.connect(
+            postgres.server.url(database, database).replace("+asyncpg", "")
+        )
+        try:
+            return {str(row[0]) for row in await connection.fetch(query)}
+        finally:
+            await connection.close()
+
+    return lambda database, query: asyncio.run(ask(database, query))
+
+
+async def test_the_demonstration_succeeds_and_loses_no_data(
+    suite: Suite, postgres: TestPostgres
+) -> None:
+    """The demonstration fails if a notice is missing or duplicated. Afterwards events and webhooks are counted."""
+    output = StringIO()
+    async with MembersSystems() as systems:
+        demo = Demo(
+            suite.http,
+            suite.issuer,
+            suite.advance,
+            systems,
+            Console(file=output, width=200),
+            member_list=invented_member_list(MEMBERS),
+        )
+        await demo.play()
+    story = output.getvalue()
+    assert f"{MEMBERS} existing members" in story
+    assert "waiting for: mandate" in story
+    assert f"exactly once: {MEMBERS} and" in story
+    assert "one failed at first (status 500) and was sent again" in story
+    assert "Every webhook was delivered" in story
+    rows = rows_on(postgres)
+
+    async def is_whole() -> bool:
+        return not await asyncio.to_thread(losses, rows)
+
+    await eventually(is_whole)
+    assert " of membership by amendments" in await asyncio.to_thread(counted, rows)
+    for database, act, loss in (
+        ("amendments", "UPDATE incoming_events SET status = 'dead'", "amendments has not handled"),
+        ("membership", "UPDATE incoming_events SET status = 'dead'", "membership has not handled"),
+        ("notifications", "UPDATE webhook_messages SET is_expanded = false", "messages have not"),
+    ):
+        await asyncio.to_thread(rows, database, act)
+        assert any(loss in lost for lost in await asyncio.to_thread(losses, rows))
+
+
+@pytest.mark.rabbit
+async def test_a_killed_service_loses_nothing(postgres: TestPostgres, rabbit: RabbitNode) -> None:
+    """Membership and notifications are killed after an import. All members still get the circular exactly once."""
+    async with separate(postgres, rabbit) as suite:
+        output = StringIO()
+        demo = Demo(
+            suite.http,
+            suite.issuer,
+            suite.advance,
+            MembersSystems(),
+            Console(file=output, width=200),
+            member_list=invented_member_list(MEMBERS),
+        )
+        await demo.import_members()
+        await suite.kill("notifications")
+        await suite.kill("membership")
+        await suite.advance(1)
+        await demo.send_circulars()
+        await demo.count_every_inbox()
+    assert f"exactly once: {MEMBERS} and" in output.getvalue()

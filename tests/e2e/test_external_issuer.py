@@ -1,0 +1,137 @@
+"""People sign in at an issuer that knows nothing about Gongyue: on a web page on another origin, and on Gongyue's own pages."""
+
+import asyncio
+import json
+from collections.abc import AsyncIterator, Callable
+from contextlib import asynccontextmanager
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import httpx
+from playwright.async_api import Browser, Page
+from starlette.applications import Starlette
+from starlette.requests import Request
+from starlette.responses import HTMLResponse, Response
+from starlette.routing import Route
+
+from deploy.demo.caller import path_of
+from deploy.issuer import DevelopmentIssuer
+from services.portal.app import Portal
+from services.portal.sign_in import SignIn
+from tests.integration.http.sockets import listening
+from tests.support.browser import chromium, reload_with_old_token
+from tests.support.node import FOLDER, node_with
+from tests.support.ports import free_port
+from tests.support.postgres import TestPostgres
+from tests.support.proposal_requests import opened
+from tests.support.suite import SUITE
+from tests.support.world import World, fresh_services, running_world
+
+HERE = Path(__file__).parent / "frontend"
+
+
+def documents_of(world: World) -> Callable[[], list[Any]]:
+    """Reads the description of the only service that the pages use here."""
+    return lambda: [world.apps["amendments"].openapi()]
+
+
+@asynccontextmanager
+async def oidc_provider(port: int, redirect: str, key_file: Path) -> AsyncIterator[None]:
+    """Run the npm package ``oidc-provider``."""
+    node = await asyncio.to_thread(node_with, "oidc-provider@9")
+    script = FOLDER / "issuer.mjs"
+    script.write_text((HERE / "issuer.mjs").read_text())
+    process = await asyncio.create_subprocess_exec(
+        node, str(script), str(port), redirect, str(key_file), stdout=asyncio.subprocess.PIPE
+    )
+    try:
+        assert process.stdout is not None
+        async with asyncio.timeout(30):
+            while b"ready" not in await process.stdout.readline():
+                assert process.returncode is None
+        yield
+    finally:
+        process.kill()
+        await process.wait()
+
+
+async def signed_in_at(browser: Browser, url: str, name: str = "li.min") -> Page:
+    """Open a page that sends its visitor to the issuer, and sign in there as ``name``."""
+    tab = await browser.new_page()
+    await tab.goto(url)
+    await tab.fill("[name=login]", name)
+    await tab.fill("[name=password]", "any")
+    await tab.click("[type=submit]")
+    await tab.click("[type=submit]")  # consent
+    return tab
+
+
+async def signs_in_to_the_pages(browser: Browser, url: str, issuer: DevelopmentIssuer) -> None:
+    """Sign in at the pages of Gongyue, which later renew the token."""
+    tab = await signed_in_at(browser, f"{url}/sign-in?to=/en/mandates")
+    acts = tab.get_by_text("You act for this unit now.")
+    await acts.wait_for(timeout=20_000)
+    await reload_with_old_token(tab, issuer, "li.min")
+    await acts.wait_for(timeout=20_000)
+
+
+async def test_a_page_on_another_origin_signs_in_and_votes(
+    postgres: TestPostgres, tmp_path: Path
+) -> None:
+    """The tokens have no role and no id of Gongyue. The tests sign their own with a second key of the same issuer."""
+    issuer_url = f"http://127.0.0.1:{free_port()}"
+    key_file = tmp_path / "issuer.json"
+    own = DevelopmentIssuer(key_file, issuer=issuer_url, environment="development")
+    settings: dict[str, str] = {}
+
+    async def page(_: Request) -> Response:
+        text = (HERE / "page.html").read_text().replace("CONFIGURATION", json.dumps(settings))
+        return HTMLResponse(text)
+
+    pages = Starlette()
+    async with (
+        listening(Starlette(routes=[Route("/", page)])) as frontend,
+        listening(pages) as own_pages,
+        chromium() as browser,
+    ):
+        own_url = f"http://127.0.0.1:{own_pages.port}"
+        origin = f"http://127.0.0.1:{frontend.port}"
+        suite = SUITE.model_copy(
+            update={
+                "issuer": issuer_url,
+                "jwks_url": f"{issuer_url}/jwks",
+                "allowed_origins": origin,
+            }
+        )
+        fresh = await asyncio.to_thread(fresh_services, postgres)
+        services = [replace(service, suite=suite) for service in fresh]
+        async with (
+            oidc_provider(
+                int(issuer_url.rpartition(":")[2]), f"{origin}/,{own_url}/signed-in", key_file
+            ),
+            running_world(services, issuer=own, verifies=False) as world,
+            listening(world.host) as api,
+        ):
+            await world.people()
+            unit = await world.member("li.min")
+            ballot = await opened(world)
+            settings.update(issuer=issuer_url, api=f"http://127.0.0.1:{api.port}")
+            tab = await signed_in_at(browser, origin)
+            result = tab.get_by_text("voted for")
+            await result.wait_for(timeout=20_000)
+            shown = await world.caller("li.min", member=unit).get(path_of(ballot))
+            assert shown["own_vote"] == "for"
+            async with httpx.AsyncClient(base_url=settings["api"], trust_env=False) as http:
+                sign_in = SignIn(
+                    http,
+                    http,
+                    provider=issuer_url,
+                    client_id="page",
+                    audience="gongyue",
+                    url=own_url,
+                    roles_claim="roles",
+                )
+                portal = Portal(http, documents_of(world), suite.organ_zone, own_url, sign_in)
+                pages.router.routes.extend(portal.routes())
+                await signs_in_to_the_pages(browser, own_url, own)

@@ -1,0 +1,297 @@
+"""Officers who sign in by e-mail come, change and go: by two officers, by one who is alone, and by the setting."""
+
+import asyncio
+import re
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from dataclasses import dataclass, field, replace
+from datetime import datetime
+from pathlib import Path
+from typing import Any
+
+import httpx
+import pytest
+
+from deploy.backups.archive import officers_of
+from deploy.demo.caller import Caller, path_of
+from deploy.demo.member_list import invented_member_list
+from deploy.trial.suite import SERVICES, EmbeddedSuite, prepare, serving
+from services.portal.api import Visitor
+from services.signin.by_mail import create_provider
+from shared.kernel.actor import Role
+from tests.integration.signin.test_sign_in_by_mail import NO_API, mail
+from tests.support.documented import document_of
+from tests.support.eventually import eventually
+from tests.support.mailbox import Mailbox, mailbox
+from tests.support.other_page import CHALLENGE, PORTAL, authorize, for_code, for_renewal
+from tests.support.phone import Phone
+from tests.support.postgres import TestPostgres
+from tests.support.reader import Reader, page_of
+from tests.support.topologies import Suite
+
+LI, WANG, HE, HE_NEW, XU = (f"{n}@office.example" for n in ("li", "wang", "he", "he.ping", "xu"))
+FIRST = f"{LI} secretary registrar, {WANG} registrar"
+IN_EACH_SERVICE = ("officers", "violation-cases", "amendments-agenda", "inbox")
+LATEST = {"If-Match": "*"}
+
+
+@dataclass
+class Office:
+    """An installation with its mail server, and the phones of its officers."""
+
+    postgres: TestPostgres
+    patch: pytest.MonkeyPatch
+    mails: Mailbox
+    keys: Path
+    apps: dict[str, Phone] = field(default_factory=dict)
+    portals: dict[str, Any] = field(default_factory=dict)
+    embedded: EmbeddedSuite = field(init=False)
+    suite: Suite = field(init=False)
+
+    @asynccontextmanager
+    async def running(self, officers: str, *, is_demo: bool = False) -> AsyncIterator[None]:
+        """Start it with this setting. ``is_demo``: imported members get representatives."""
+        self.patch.setenv("GONGYUE_OFFICERS", officers)
+        self.patch.setenv("GONGYUE_ALLOWED_ORIGINS", PORTAL)
+        made = await asyncio.to_thread(
+            prepare, self.postgres.server, port=0, keys=self.keys, is_demo=is_demo
+        )
+        self.embedded = replace(made, document_of=document_of)
+
+        async def advance(days: int) -> None:
+            await self.as_("clock", Role.OPERATOR).post("/v1/test-clock", {"days": days})
+
+        async with serving(self.embedded), made.client() as http:
+            self.suite = Suite(http, made.issuer, advance)
+            yield
+
+    def as_(self, sub: str, *roles: Role) -> Caller:
+        return Caller(self.suite.http, self.suite.issuer.token(sub=sub, roles=roles))
+
+    async def sign_in(self, address: str, transport: Any = None) -> Visitor | str:
+        """Who has the token, or else the page that refuses. An officer sets up an app, or types its next number."""
+        url = self.embedded.url
+        asked = f"/issuer/authorize?redirect_uri={url}/signed-in&code_challenge={CHALLENGE}&code_challenge_method=S256"
+        async with httpx.AsyncClient(base_url=url, transport=transport, trust_env=False) as http:
+            await http.post(asked, data={"address": address})
+            subjects = (str(one["Subject"]) for one in reversed(self.mails.to(address)))
+            code = next(subject[:9] for subject in subjects if subject[0].isdecimal())
+            answer = await http.post(asked, data={"code": code})
+            if 'name="number"' in answer.text:
+                for secret in re.findall("<code>([A-Z2-7]{32})</code>", answer.text):
+                    self.apps[address] = Phone(secret)
+                await http.post(asked, data={"number": await self.apps[address].number()})
+                answer = await http.get(asked)
+            if not answer.is_redirect:
+                return answer.text
+            if transport is None:
+                form = for_code(await http.get(authorize()))
+                self.portals[address] = (await http.post("/issuer/token", data=form)).json()
+            tokens = (await http.post("/issuer/token", data=for_code(answer))).json()
+            return Visitor(tokens["access_token"])
+
+    async def renewed_roles(self, address: str) -> object:
+        """The roles that a page of another origin gets when it renews the last sign-in. None if it is refused."""
+        answer = await self.suite.http.post(
+            "/issuer/token", data=for_renewal(self.portals[address])
+        )
+        self.portals[address] = answer.json()
+        return Visitor(answer.json()["access_token"]).roles if answer.is_success else None
+
+    async def signed_in(self, address: str, transport: Any = None) -> Visitor:
+        visitor = await self.sign_in(address, transport)
+        assert isinstance(visitor, Visitor), visitor
+        return visitor
+
+    async def hears(self, address: str, *words: str) -> None:
+        """Wait for an e-mail with these words."""
+
+        async def has_arrived() -> bool:
+            bodies = (one.get_body(("plain",)) for one in self.mails.to(address))
+            return any(body and all(w in body.get_content() for w in words) for body in bodies)
+
+        await eventually(has_arrived)
+
+    async def answers(self, caller: Caller, status: int, *paths: str) -> None:
+        """Wait until all these lists answer with ``status``."""
+
+        async def is_so() -> bool:
+            return {(await caller.ask("GET", f"/v1/{p}")).status_code for p in paths} == {status}
+
+        await eventually(is_so)
+
+    async def entry_of(self, address: str) -> dict[str, Any]:
+        await self.answers(self.as_(address), 200, "officers/self")
+        found: dict[str, Any] = await self.as_(address).get("/v1/officers/self")
+        return found
+
+    async def import_members(self) -> None:
+        li, csv = self.as_(LI, Role.REGISTRAR), {"Content-Type": "text/csv"}
+        job = await li.post("/v1/imports", content=invented_member_list(2), headers=csv, expect=202)
+
+        async def is_done() -> bool:
+            return bool((await li.get(path_of(job)))["status"] == "done")
+
+        await eventually(is_done)
+
+
+@pytest.fixture
+async def office(
+    postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> AsyncIterator[Office]:
+    await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
+    async with mailbox() as mails:
+        monkeypatch.setenv("GONGYUE_SECOND_FACTOR", "true")
+        monkeypatch.setenv("NOTIFICATIONS_SMTP_URL", mails.url)
+        monkeypatch.setenv("NOTIFICATIONS_MAIL_FROM", "Association <office@association.example>")
+        yield Office(postgres, monkeypatch, mails, tmp_path)
+
+
+async def appoint_by_two(office: Office) -> None:
+    """The first officer enters it on the page, and nothing counts until the second agrees."""
+    li = Reader(office.suite, LI, Role.SECRETARY)
+    own = page_of(await office.entry_of(LI))
+    await li.done(own, f"PATCH {own[1:]}", name="Li Min", etag="*")
+    he = {"name": "He Ping", "account": "He@office.example", "roles": ["secretary", "case_officer"]}
+    waiting = (await li.send("/officers", "POST officers", **he)).headers["location"][3:]
+    assert (await office.signed_in(HE)).roles == set()
+    wang = Reader(office.suite, WANG, Role.REGISTRAR)
+    shown = await wang.text(waiting, "zh")
+    assert all(words in shown for words in ("任命He Ping", HE, "秘书、案件官员", "Li Min"))
+    await li.api.post(f"/v1{waiting}/agreement", expect=403)
+    await wang.api.post(f"/v1{waiting}/agreement")
+    await office.hears(HE, "set up an authenticator app")
+    await office.hears(LI, HE, "secretary, case officer")
+    assert await office.renewed_roles(HE) is None, "he signed in without a number"
+    assert (await office.signed_in(HE)).roles == {"secretary", "case_officer"}
+    assert HE in office.apps
+
+
+async def give_a_new_address(office: Office) -> Caller:
+    """Nobody agrees about themselves. The person stays who they are, and the old mailbox signs nobody in."""
+    entry, he = path_of(await office.entry_of(HE)), office.as_(HE, Role.SECRETARY)
+    li = office.as_(LI, Role.SECRETARY)
+    await li.ask("PATCH", entry, {"account": WANG}, headers=LATEST, expect=409)
+    waiting = await li.ask("PATCH", entry, {"account": HE_NEW}, headers=LATEST, expect=202)
+    assert (await he.agree(waiting.json(), 403))["code"] == "officer_is_concerned"
+    await office.as_(WANG, Role.REGISTRAR).agree(waiting.json())
+    await office.hears(HE, HE_NEW)
+    assert await office.renewed_roles(HE) is None
+    assert "You sign in with another address" in str(await office.sign_in(HE))
+    office.apps[HE_NEW] = office.apps[HE]
+    moved = await office.signed_in(HE_NEW)
+    assert office.apps[HE_NEW] is office.apps[HE], "the new mailbox alone sets up no app"
+    assert (moved.sub, moved.roles) == (HE, {"secretary", "case_officer"})
+    return Caller(office.suite.http, moved.token)
+
+
+async def sign_in_without_membership(office: Office) -> None:
+    """Also after a restart of the provider. Who is only in the setting has never signed in before."""
+    settings = office.embedded.services[0].suite
+    provider = create_provider(
+        office.keys / "issuer.json", settings, mail(office.mails.url), NO_API
+    )
+    for address, roles in (
+        (WANG, {"registrar"}),
+        (HE_NEW, {"secretary", "case_officer"}),
+        (XU, set()),
+    ):
+        assert (await office.signed_in(address, httpx.ASGITransport(provider))).roles == roles
+
+
+async def dismiss(office: Office, address: str, second: Caller) -> None:
+    entry = path_of(await office.entry_of(address))
+    await second.agree(await office.as_(LI, Role.SECRETARY).post(f"{entry}/dismissal", expect=202))
+
+
+async def test_two_officers_decide_until_the_entry_in_the_setting_changes(office: Office) -> None:
+    async with office.running(f"{FIRST}, zhou@office.example registrar"):
+        await office.import_members()
+        await appoint_by_two(office)
+        copied = await give_a_new_address(office)
+        await office.answers(copied, 200, *IN_EACH_SERVICE)
+        await sign_in_without_membership(office)
+        await office.signed_in(WANG)
+        assert await office.renewed_roles(WANG) == {"registrar"}
+        await dismiss(office, WANG, copied)
+        assert await office.renewed_roles(WANG) == set()
+        await dismiss(office, HE, office.as_("zhou@office.example", Role.REGISTRAR))
+        await office.answers(copied, 401, *IN_EACH_SERVICE)
+        await office.hears(HE_NEW, "An officer has left: He Ping")
+        assert (await office.signed_in(WANG)).roles == set()
+    await asyncio.to_thread(office.postgres.server.drop_databases, ["amendments"])
+    async with office.running(f"{FIRST}, {XU} mediator"):
+        for address in (LI, XU):
+            await office.hears(address, XU, "changed in the settings")
+        await office.hears(LI, "An officer has left: zhou@", "changed in the settings")
+        assert (await office.entry_of(WANG))["status"] == "left"
+        await office.answers(office.as_("zhou@office.example", Role.REGISTRAR), 401, "inbox")
+        # This service is new, and has asked for what it missed.
+        await office.answers(office.as_(HE, Role.SECRETARY), 401, "amendments-agenda")
+        assert await officers_of(office.embedded.services[0]) == [
+            f"Li Min <{LI}>: registrar, secretary",
+            f"{XU} <{XU}>: mediator",
+        ]
+
+
+async def test_a_single_officer_goes_on_at_once_without_members_and_slowly_with_them(
+    office: Office,
+) -> None:
+    async with office.running(f"{LI} secretary registrar"):
+        li, own = office.as_(LI, Role.SECRETARY), path_of(await office.entry_of(LI))
+        assert (await li.post(f"{own}/dismissal", expect=409))["code"] == "last_officer"
+        await li.post("/v1/officers", {"name": "徐", "account": XU, "roles": ["mediator"]}, 201)
+        await li.post("/v1/officers", {"name": "何", "account": HE, "roles": ["authority"]}, 422)
+        await office.import_members()
+        moving = await li.ask("PATCH", own, {"account": HE_NEW}, headers=LATEST, expect=202)
+        wang = {"name": "王", "account": WANG, "roles": ["registrar"]}
+        waiting = await li.post("/v1/officers", wang, 202)
+        await li.agree(waiting, 403)
+        days = (
+            datetime.fromisoformat(waiting["alone_from"])
+            - datetime.fromisoformat(waiting["created_at"])
+        ).days
+        await office.suite.advance(days + 1)
+        await li.agree(moving.json())
+        await li.agree(waiting)
+        assert (await office.signed_in(WANG)).roles == {"registrar"}
+        assert (await office.signed_in(HE_NEW)).sub == LI
+
+
+async def test_one_of_two_officers_cannot_send_the_other_to_another_mailbox(office: Office) -> None:
+    async with office.running(FIRST):
+        li, wang = office.as_(LI, Role.SECRETARY), office.as_(WANG, Role.REGISTRAR)
+        entry = path_of(await office.entry_of(WANG))
+        await office.import_members()
+        moving = (await li.ask("PATCH", entry, {"account": XU}, headers=LATEST, expect=202)).json()
+        assert moving["alone_from"] is None
+        assert (await wang.get(path_of(moving)))["allowed_actions"] == ["agreement", "declining"]
+        assert (await li.post(f"{entry}/dismissal", expect=202))["alone_from"]
+        counsel = {"name": "何", "account": HE, "only_case": f"cas_{'0' * 32}"}
+        await wang.agree(await li.post("/v1/officers", counsel, 202))
+        assert "named for one case" in await Reader(office.suite, LI, Role.SECRETARY).text(
+            "/officers"
+        )
+
+
+async def test_a_customer_hears_by_email_of_an_officers_question(office: Office) -> None:
+    async with office.running(f"{FIRST}, {HE} case_officer"):
+        await office.import_members()
+        unit = (await office.as_(LI, Role.REGISTRAR).get("/v1/members"))["items"][0]["id"]
+        conduct = {
+            "citation": "第十三条",
+            "facts": "账号无法注销。",
+            "from_on": "2026-01-01",
+            "to_on": "2026-01-31",
+        }
+        complaint = {"respondent": unit, "text": "请调查。", "allegations": [conduct]}
+
+        async def is_known() -> bool:
+            return (await office.as_(XU).ask("POST", "/v1/reports", complaint)).status_code == 201
+
+        await eventually(is_known)
+        (report,) = (await office.as_(XU).get("/v1/reports"))["items"]
+        question = {"text": "哪一天？"}
+        await office.as_(HE, Role.CASE_OFFICER).post(f"{path_of(report)}/question", question)
+        await office.suite.advance(4)
+        await office.hears(XU, "read it on the page below", page_of(report))

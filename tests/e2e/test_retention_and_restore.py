@@ -1,0 +1,178 @@
+"""Terms for keeping delete by themselves, and a restored older backup does not bring back what a term or a request has deleted."""
+
+import asyncio
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from deploy.backups import archive
+from deploy.backups.deletion_list import LIST
+from deploy.demo.caller import Caller, path_of
+from deploy.trial.suite import SERVICES, EmbeddedSuite, prepare, serving
+from shared.kernel.actor import Role
+from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import heard
+from tests.e2e.scenarios.deadlines.test_agenda_of_register_and_circulars import IDENTIFIERS
+from tests.e2e.scenarios.membership.test_personal_data import ACCOUNT as KEPT_OF_AN_ACCOUNT
+from tests.e2e.scenarios.portal.test_house_rules_and_trial_pages import change_rule
+from tests.e2e.test_from_trial_to_deployment import gongyue
+from tests.support.association import Story, association, story_of, with_convention
+from tests.support.documented import document_of
+from tests.support.eventually import eventually
+from tests.support.mailbox import Mailbox, mailbox
+from tests.support.postgres import TestPostgres
+from tests.support.reader import Reader
+from tests.support.topologies import Suite
+from tests.support.traces import traces
+from tests.support.world import a_circular, a_mandate, completed
+
+ACCOUNT, NAME, INVITED = "account-of-lin", "Lin Qiuyue", "Lin Dongmei"
+ADDRESS, PHONE = "lin.qiuyue@unit.example", "13900017735"
+APPLIED_WITH, PAPER = "lin.private@home.example", "identity card 110105"
+ASKS, ASKS_NAME = "account-of-zhou", "周雨桐"
+PERSONAL = {ASKS_NAME, NAME, INVITED, ADDRESS, PHONE, APPLIED_WITH, PAPER}
+ANY = {"If-Match": "*"}
+
+
+@asynccontextmanager
+async def running(postgres: TestPostgres, keys: Path) -> AsyncIterator[tuple[Suite, EmbeddedSuite]]:
+    """The suite on the databases as they are."""
+    made = await asyncio.to_thread(prepare, postgres.server, port=0, keys=keys)
+    async with serving(replace(made, document_of=document_of)), made.client() as http:
+
+        async def advance(days: int) -> None:
+            token = made.issuer.token(sub="dev:operator", roles=[Role.OPERATOR])
+            await Caller(http, token).post("/v1/test-clock", {"days": days})
+
+        yield Suite(http, made.issuer, advance), made
+
+
+async def found_in(postgres: TestPostgres) -> set[str]:
+    """Those of the personal values that stand anywhere in the databases."""
+    return {value for value in PERSONAL if await traces(urls_of(postgres), value)}
+
+
+def urls_of(postgres: TestPostgres) -> dict[str, str]:
+    return {name: postgres.server.url(name, name) for name in SERVICES}
+
+
+async def enter_lin(story: Story, mails: Mailbox) -> tuple[str, str]:
+    """Lin applies for one unit, and is the contact and a representative of another. Returns the paths of application and mandate."""
+    unit, member, lin = story.unit(0), f"/v1/members/{story.units[0]}", story.as_(ACCOUNT)
+    body = {**completed("another"), "identifier": IDENTIFIERS[0]}
+    body["particulars"]["contact_email"] = APPLIED_WITH
+    application = path_of(await lin.post("/v1/applications", body, expect=201))
+    paper = {
+        "content": f"%PDF-1.7 {PAPER}".encode(),
+        "headers": {"Content-Type": "application/pdf"},
+    }
+    await lin.post(f"{application}/documents?title=licence", expect=201, **paper)
+    mandate = await unit.post(f"{member}/representatives", a_mandate(ACCOUNT, name=NAME), 201)
+    invitation = {"kind": "entrusted", "name": INVITED, "scopes": ["vote"]}
+    await unit.post(f"{member}/invitations", invitation, 201)
+    await set_contact(story, ADDRESS, PHONE)
+    await write_to_all(story, mails, ADDRESS)
+    return application, path_of(mandate)
+
+
+async def set_contact(story: Story, address: str, phone: str) -> None:
+    body = {"contact_email": address, "contact_phone": phone}
+    await story.unit(0).ask("PATCH", f"/v1/members/{story.units[0]}", body, headers=ANY, expect=200)
+    await story.days(1)
+
+
+async def write_to_all(story: Story, mails: Mailbox, address: str) -> None:
+    secretary, before = story.holder(Role.SECRETARY), len(mails.to(address))
+    draft = await secretary.post("/v1/circulars", a_circular(), expect=201)
+    await secretary.post(f"{path_of(draft)}/issue", headers=ANY)
+    await story.days(1)
+
+    async def has_arrived() -> bool:
+        return len(mails.to(address)) > before
+
+    await eventually(has_arrived)
+
+
+async def set_term(suite: Suite, story: Story, key: str, months: int = 2, days: int = 0) -> None:
+    sent = await change_rule(Reader(suite, "s", Role.SECRETARY), key, months=months, days=days)
+    act = sent.headers["location"].rpartition("/")[2]
+    question = await Reader(suite, "r", Role.REGISTRAR).text(f"/amendments-pending-acts/{act}")
+    assert "for good" in question
+    assert "and still kept: " in question
+    await story.holder(Role.REGISTRAR).post(f"/v1/amendments-pending-acts/{act}/agreement")
+    await story.days(1)
+
+
+async def leave_and_ask(story: Story, mandate: str) -> set[tuple[str, str | None]]:
+    """Zhou leaves and asks for a deletion. Returns the places in the answer, and why they are kept."""
+    await story.unit(0).post(f"{mandate}/removal")
+    request = path_of(await story.as_(ASKS).post("/v1/deletion-requests", {}, 201))
+    waits = await story.holder(Role.REGISTRAR).post(f"{request}/deletion", expect=202)
+    await story.as_("second", Role.REGISTRAR).agree(waits)
+    answer = await story.as_(ASKS).get(request)
+    return {(one["place"], one["kept_because"]) for one in answer["places"]}
+
+
+async def let_terms_end(suite: Suite, story: Story, postgres: TestPostgres) -> None:
+    await story.days(100)
+    assert await found_in(postgres) == PERSONAL - {ASKS_NAME}, "no term is set"
+    form = await Reader(suite, "s", Role.SECRETARY).text("/rulebook?rule=keeping.applications")
+    assert "and still kept: 1" in form
+    await set_term(suite, story, "keeping.applications")
+    await set_term(suite, story, "keeping.contacts", months=0, days=1)
+    await story.days(7)
+    assert await found_in(postgres) == PERSONAL - {ASKS_NAME}, "a new term waits ten days"
+    await set_term(suite, story, "keeping.contacts", months=12)
+    await story.days(3)
+    told = await heard(story.unit(1), "amendments.rules.changed", 3)
+    assert any("“not set” becomes “2 months" in one for one in told)
+    assert await found_in(postgres) == {NAME, INVITED, ADDRESS, PHONE}
+    assert "under this rule today: 0" in await Reader(suite, "s", Role.SECRETARY).text(
+        "/rulebook?rule=keeping.applications"
+    )
+    await set_term(suite, story, "keeping.representatives")
+    await set_term(suite, story, "keeping.contacts")
+    await story.days(10)
+    assert await found_in(postgres) == set()
+
+
+async def test_what_was_deleted_does_not_come_back_with_an_older_backup(
+    postgres: TestPostgres, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    urls = {f"{name.upper()}_DATABASE_URL": url for name, url in urls_of(postgres).items()}
+    urls["GONGYUE_DATABASE_ADMINISTRATOR_URL"] = postgres.server.url().replace("+asyncpg", "")
+    await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
+    async with mailbox() as mails:
+        monkeypatch.setenv("NOTIFICATIONS_SMTP_URL", mails.url)
+        monkeypatch.setenv("NOTIFICATIONS_MAIL_FROM", "office@association.cn")
+        async with running(postgres, tmp_path / "keys") as (suite, made):
+            await with_convention(suite)
+            async with association(suite, 2) as story:
+                mandates = f"/v1/members/{story.units[0]}/representatives"
+                zhou = await story.unit(0).post(mandates, a_mandate(ASKS, name=ASKS_NAME), 201)
+                application, mandate = await enter_lin(story, mails)
+                await archive.backup(tmp_path / "older.zip", made.services)
+                assert await found_in(postgres) == PERSONAL
+                answer = await leave_and_ask(story, path_of(zhou))
+                assert {("mandate", None), ("account", "record"), ("backup", "recovery")} <= answer
+                await story.as_(ACCOUNT).post(f"{application}/retraction")
+                await story.unit(0).post(f"{mandate}/removal")
+                await set_contact(story, "office@unit.example", "01012345678")
+                await let_terms_end(suite, story, postgres)
+                await write_to_all(story, mails, "office@unit.example")
+                await gongyue("backup", str(tmp_path / "newer.zip"), settings=urls)
+        listed = (tmp_path / LIST).read_text()
+        assert not [value for value in (*PERSONAL, ACCOUNT, ASKS) if value in listed]
+
+        await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
+        await gongyue("restore", str(tmp_path / "older.zip"), "--other-keys", settings=urls)
+        async with running(postgres, tmp_path / "keys") as (suite, _):
+            story = story_of(suite, story.units)
+            await story.days(1)
+            assert await found_in(postgres) == set()
+            assert await traces(urls_of(postgres), ACCOUNT, ASKS) <= KEPT_OF_AN_ACCOUNT
+            assert (await story.holder(Role.REGISTRAR).get(application))["status"] == "retracted"
+            await set_contact(story, "again@unit.example", "01012345678")
+            await write_to_all(story, mails, "again@unit.example")

@@ -1,0 +1,126 @@
+"""The way back to a released commit, and forward again, as docs/operating.md describes it: no news is lost or told twice."""
+
+import asyncio
+from collections.abc import AsyncIterator, Sequence
+from contextlib import AsyncExitStack, asynccontextmanager
+from pathlib import Path
+
+import httpx
+import pytest
+
+from deploy.demo.caller import Caller
+from deploy.docker.databases import migrate
+from shared.contracts.membership import ApplicationWaits
+from shared.messaging.rabbit import RabbitBus
+from shared.service import Service
+from tests.integration.membership.office import Unit, an_application
+from tests.support.broker import RabbitNode
+from tests.support.eventually import eventually
+from tests.support.postgres import TestPostgres, connected
+from tests.support.releases import RELEASED, release_of
+from tests.support.suite import RunningApp, issuer, running, token
+from tests.support.topologies import ServiceProcess, declared_on, served_keys
+from tests.support.topology import fresh_topology
+
+pytestmark = pytest.mark.rabbit
+
+UNSETTLED = """
+SELECT (SELECT count(*) FROM outgoing_events WHERE published_at IS NULL)
+     + (SELECT count(*) FROM incoming_events WHERE status <> 'done')
+"""
+ANNOUNCED = f"SELECT event_id FROM outgoing_events WHERE type = '{ApplicationWaits.type}'"
+TOLD = f"SELECT occasion FROM notices WHERE kind = '{ApplicationWaits.type}'"
+IN_DOUBT = f"SELECT event_id FROM incoming_events WHERE type = '{ApplicationWaits.type}' AND is_understood IS NOT TRUE"
+
+
+class Association:
+    """The databases of membership and notifications, and the companies that apply."""
+
+    def __init__(self, membership: Service, notifications: Service, broker: str) -> None:
+        self.membership, self.notifications = membership, notifications
+        self._broker = broker
+        self.applied = 0
+
+    async def rows(self, service: Service, query: str) -> list[str]:
+        """The values that a query returns."""
+        url = service.settings.database_url.get_secret_value()
+        async with connected(url) as db:
+            return [row[0] for row in await db.fetch(query)]
+
+    @asynccontextmanager
+    async def running(self, service: Service) -> AsyncIterator[RunningApp]:
+        """Run this code's ``service`` until the block ends."""
+        bus = RabbitBus(self._broker)
+        async with running(service, bus) as app:
+            yield app
+        await bus.close()
+
+    async def apply(self, http: httpx.AsyncClient) -> None:
+        """Let a company apply, and wait until all services have heard of it."""
+        self.applied += 1
+        unit = Unit(self.applied, f"第{self.applied}公司")
+        caller = Caller(http, token(unit.liaison))
+        await caller.post("/v1/applications", an_application(unit), expect=201)
+        await eventually(self._is_settled)
+
+    async def missed(self) -> int:
+        """How many announced events have no notice. Fails if one has two."""
+        announced = await self.rows(self.membership, ANNOUNCED)
+        told = await self.rows(self.notifications, TOLD)
+        assert len(told) == len(set(told))
+        return len(set(announced).difference(told))
+
+    async def _is_settled(self) -> bool:
+        heard = f"SELECT event_id FROM incoming_events WHERE type = '{ApplicationWaits.type}'"
+        announced = await self.rows(self.membership, ANNOUNCED)
+        return (
+            set(announced) == set(await self.rows(self.notifications, heard))
+            and await self.rows(self.membership, UNSETTLED) == [0]
+            and await self.rows(self.notifications, UNSETTLED) == [0]
+        )
+
+
+def prepare(postgres: TestPostgres, services: Sequence[Service]) -> None:
+    """Make new databases for ``services``."""
+    postgres.server.drop_databases([service.name for service in services])
+    for service in services:
+        postgres.server.create_database(service.name, owner=service.name)
+        migrate(service, postgres.server.url().replace("+asyncpg", ""))
+
+
+@pytest.mark.parametrize("revision", RELEASED)
+async def test_registrars_hear_once_of_each_application(
+    revision: str, postgres: TestPostgres, rabbit: RabbitNode, tmp_path: Path
+) -> None:
+    """The services go back one after the other, without the migrations of the released commit."""
+    code = await asyncio.to_thread(release_of, revision, tmp_path / "earlier")
+    async with served_keys(issuer) as keys, AsyncExitStack() as earlier:
+        membership, _, _, notifications = declared_on(postgres, rabbit, keys)
+        both = (membership, notifications)
+        await asyncio.to_thread(prepare, postgres, both)
+        await fresh_topology(rabbit.url, [service.name for service in both])
+        association = Association(*both, rabbit.url)
+
+        async def go_back(service: Service) -> str:
+            process = ServiceProcess(service, keys, rabbit.url)
+            process.folder, process.probe = code, "/livez"  # the first release is never ready here
+            await earlier.enter_async_context(process)
+            return f"http://127.0.0.1:{process.port}"
+
+        async with association.running(membership) as app:
+            async with association.running(notifications):
+                await association.apply(app.http)
+            await go_back(notifications)
+            await association.apply(app.http)
+        async with httpx.AsyncClient(base_url=await go_back(membership), trust_env=False) as http:
+            await association.apply(http)
+        assert await association.missed() == (1 if revision == RELEASED[0] else 0)
+        await earlier.aclose()
+        async with association.running(membership) as app, association.running(notifications):
+            await association.apply(app.http)
+
+            async def is_certain() -> bool:
+                return await association.rows(notifications, IN_DOUBT) == []
+
+            await eventually(is_certain)
+        assert await association.missed() == 0

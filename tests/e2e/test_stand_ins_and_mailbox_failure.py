@@ -1,0 +1,229 @@
+"""An officer is ill, and the association's mailbox refuses. The office goes on with the pages."""
+
+import asyncio
+import html
+import re
+from collections.abc import AsyncIterator
+from typing import Any
+
+import httpx
+import pytest
+import pytest_asyncio
+
+from deploy.demo.association import NO_CONFLICT
+from deploy.demo.caller import path_of
+from deploy.trial.suite import SERVICES
+from services.signin.by_mail import create_provider
+from shared.kernel.actor import Role
+from tests.e2e.test_officer_changes import LATEST, Office
+from tests.integration.signin.test_sign_in_by_mail import mail
+from tests.support.association import Story, association, with_convention
+from tests.support.eventually import eventually
+from tests.support.mailbox import mailbox
+from tests.support.other_page import CHALLENGE
+from tests.support.postgres import TestPostgres
+from tests.support.reader import Reader, page_of
+
+pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.timeout(180)]
+
+SENDER, LI, HE, MA = (f"{name}@office.example" for name in ("office", "li", "he", "ma"))
+OFFICERS = f"{LI} secretary registrar, {HE} case_officer, {MA} mediator"
+ALARM, BUTTON = "cannot send e-mail at the moment", ">Take over<"
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def office(
+    postgres: TestPostgres, tmp_path_factory: pytest.TempPathFactory
+) -> AsyncIterator[Office]:
+    await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
+    async with mailbox() as mails:
+        with pytest.MonkeyPatch.context() as patch:
+            patch.setenv("GONGYUE_SECOND_FACTOR", "true")
+            patch.setenv("NOTIFICATIONS_SMTP_URL", mails.url)
+            patch.setenv("NOTIFICATIONS_MAIL_FROM", SENDER)
+            office = Office(postgres, patch, mails, tmp_path_factory.mktemp("keys"))
+            async with office.running(OFFICERS, is_demo=True):
+                await with_convention(office.suite)
+                yield office
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def story(office: Office) -> AsyncIterator[Story]:
+    async with association(office.suite) as story:
+        yield story
+
+
+async def page_about(office: Office, address: str) -> str:
+    entry = await office.entry_of(address)
+    await office.answers(office.as_(LI, Role.SECRETARY), 200, f"workloads/{entry['id']}")
+    return page_of(entry)
+
+
+async def takes_over(reader: Reader, page: str, matter: dict[str, Any], **fields: str) -> None:
+    """Follow the button on the colleague's page, and send the form with the reason that it suggests."""
+    (link,) = re.findall(f'href="/en([^"]+)"{BUTTON}', await reader.html(page))
+    assert "The colleague is away." in await reader.html(html.unescape(link))
+    act = f"POST {page_of(matter)[1:]}/assignment"
+    await reader.done(page_of(matter), act, no_conflict="true", takeover_reason="休假", **fields)
+
+
+async def all_are_told(
+    office: Office, story: Story, matter: dict[str, Any], unit: int, former: str
+) -> None:
+    """The unit reads who took over from whom and why, and the former officer gets an e-mail."""
+    party = Reader.of_unit(office.suite, story.units[unit])
+    entry = (await story.docket(party.api, matter))[-1]
+    said = entry["details"]
+    assert (said["taken_over_from"]["sub"], said["taken_over_by"]["sub"]) == (former, "stand-in")
+    assert "接手的原因休假" in (await party.text(page_of(matter), "zh")).replace(" ", "")
+
+    async def has_notice() -> bool:
+        notices = await story.inbox(unit, "cases.matter")
+        return any(notice["issued_at"] >= entry["entered_at"] for notice in notices)
+
+    await eventually(has_notice)
+    await story.days(10)  # beyond any days off
+    await office.hears(former, "has taken over one of your matters", matter["id"])
+
+
+async def test_a_colleague_takes_over_a_case_with_its_last_days(
+    office: Office, story: Story
+) -> None:
+    ill, case = office.as_(HE, Role.CASE_OFFICER), await story.case(0)
+    investigator = {"capacity": "investigator", **NO_CONFLICT}
+    await ill.act(case, "assignment", investigator)
+    before = await story.do(ill, case, "service", text="请陈述意见。")
+    page = await page_about(office, HE)
+    recused = Reader(office.suite, "recused", Role.CASE_OFFICER)
+    await recused.api.post("/v1/recusals", {"unit": story.units[0], "reason": "亲属"}, expect=201)
+    for blind in (recused, Reader(office.suite, LI, Role.SECRETARY)):
+        assert case["id"] not in await blind.html(page)
+    await story.do(recused.api, case, "assignment", expect=404, **investigator)
+
+    colleague = Reader(office.suite, "stand-in", Role.CASE_OFFICER)
+    slip = {"unit": story.units[0], "reason": "同学"}
+    declared = await colleague.api.post("/v1/recusals", slip, expect=201)
+    secret = {"reason": "wrong-unit"}
+    await colleague.api.ask("POST", f"/v1/recusals/{declared['id']}/withdrawal", secret, expect=204)
+    assert (await colleague.text(page)).count(": by ") == len(before["deadlines"]) == 2
+    await takes_over(colleague, page, case, capacity="investigator")
+    assert (await ill.get(path_of(case)))["deadlines"] == before["deadlines"]
+    assert case["id"] not in await colleague.html(page)
+    assert "wrong-unit" in str(await story.docket(ill, case))
+    assert "wrong-unit" not in str(await story.docket(story.unit(0), case))
+    await all_are_told(office, story, case, 0, HE)
+
+    await ill.act(case, "assignment", investigator)
+    await story.do(story.unit(0), case, "response", text="答复。", complete=True)
+    found = {"allegation": 1, "reasons": "无", "breach": False, "adverse": False, "verified": True}
+    await story.do(ill, case, "findings", text="认定。", findings=[found], intended=None)
+    await story.take(2, case, "decider")
+    decider = Reader(office.suite, f"officer-2-{story.units[0]}", Role.CASE_OFFICER)
+    shown = await decider.html(page)
+    assert (case["id"] in shown, BUTTON in shown) == (True, False)
+
+
+async def test_mediators_see_the_parties_only_while_a_stand_in_is_sought(
+    office: Office, story: Story
+) -> None:
+    ill, dispute = office.as_(MA, Role.MEDIATOR), await story.dispute(1, 2)
+    for party in (1, 2):
+        await story.do(story.unit(party), dispute, "mediation-consent")
+    before = await ill.act(dispute, "assignment", NO_CONFLICT)
+    page = await page_about(office, MA)
+    search = f"workloads/{page.rpartition('/')[2]}/stand-in-search"
+    secretary = Reader(office.suite, LI, Role.SECRETARY)
+    colleague = Reader(office.suite, "stand-in", Role.MEDIATOR)
+    for reader in (secretary, colleague):
+        shown = await reader.html(page)
+        assert ("A mediation, until" in shown, dispute["id"] in shown) == (True, False)
+    await colleague.api.post(f"/v1/{search}", expect=403)
+
+    await secretary.done(page, f"POST {search}")
+    await ill.act(dispute, "assignment", NO_CONFLICT)  # she needs none
+    await story.do(colleague.api, dispute, "assignment", expect=404, **NO_CONFLICT)
+    for _ in range(2):
+        await secretary.done(page, f"POST {search}")
+    assert dispute["id"] not in await secretary.html(page)
+    assert [one["action"] for one in await story.docket(colleague.api, dispute)] == ["mediation"]
+    await takes_over(colleague, page, dispute)
+    assert (await colleague.api.get(path_of(dispute)))["deadlines"] == before["deadlines"]
+    await story.do(ill, dispute, "session", expect=403, text="会谈。")
+    await all_are_told(office, story, dispute, 2, MA)
+
+    await story.do(story.unit(1), dispute, "challenge")
+    await story.do(colleague.api, dispute, "assignment", expect=403, **NO_CONFLICT)
+    await ill.act(dispute, "assignment", NO_CONFLICT)  # she is back
+    await secretary.done(page, f"POST {search}")
+    await story.do(story.unit(2), dispute, "challenge")
+
+
+class Door:
+    """The page to sign in. ``http``: a client for the provider."""
+
+    def __init__(self, office: Office, http: httpx.AsyncClient) -> None:
+        self._http, url = http, office.embedded.url
+        self._path = f"{url}/issuer/authorize?redirect_uri={url}/signed-in&code_challenge={CHALLENGE}&code_challenge_method=S256"
+
+    async def warns(self) -> bool:
+        return ALARM in (await self._http.get(self._path)).text
+
+    async def answer_to(self, address: str) -> str:
+        page = await self._http.post(self._path, data={"address": address})
+        return page.text.replace(address, "")
+
+
+class _ToSuite(httpx.AsyncHTTPTransport):
+    """What the gateway is to a provider in its own container."""
+
+    port: int | None = None
+
+    async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
+        request.url = request.url.copy_with(host="127.0.0.1", port=self.port)
+        return await super().handle_async_request(request)
+
+
+async def test_everybody_learns_that_the_mailbox_refuses_and_officers_what_to_do(
+    office: Office,
+) -> None:
+    """One provider is in the process of the suite. The other shares no memory with it, like a container."""
+    gateway, refusals = _ToSuite(), office.mails.refusals
+    gateway.port = httpx.URL(office.embedded.url).port
+    settings = office.embedded.services[0].suite
+    provider = create_provider(
+        office.keys / "issuer.json", settings, mail(office.mails.url), gateway
+    )
+    officer = Reader(office.suite, LI, Role.SECRETARY)
+    async with (
+        gateway,
+        httpx.AsyncClient(transport=httpx.ASGITransport(provider)) as to_container,
+        httpx.AsyncClient(trust_env=False) as to_suite,
+    ):
+        apart, within = Door(office, to_container), Door(office, to_suite)
+        refusals["daily@unit.example"] = "550 <daily@unit.example> User not found"
+        assert "Check the address" in await apart.answer_to("daily@unit.example")
+        assert (await apart.warns(), "mailbox" in await officer.text("/")) == (False, False)
+
+        refusals["DATA"] = "550 5.4.5 Daily user sending limit exceeded"
+        answer = await apart.answer_to(LI)
+        assert (ALARM in answer, "One of your printed codes" in answer) == (True, True)
+        assert await apart.answer_to("nobody@unit.example") == answer
+        await eventually(within.warns)
+        assert "ask the provider for a higher limit" in await officer.text("/")
+        public = (await office.suite.http.get("/v1/mailbox")).json()
+        assert {name for name, value in public.items() if value} == {"is_refusing"}
+
+        refusals[SENDER] = "530 5.7.0 Authentication required"
+        entry = path_of(await office.entry_of(HE))
+        await officer.api.ask("PATCH", entry, {"name": "He Ping"}, headers=LATEST)
+
+        async def names_the_command() -> bool:
+            return "sudo gongyue-server change mail" in await officer.text("/", "zh")
+
+        await eventually(names_the_command)
+        assert re.search("E-mails that wait: [1-9]", await officer.text("/"))
+        refusals.clear()
+        assert ALARM not in await apart.answer_to("nobody@unit.example")
+        await office.suite.advance(1)
+        await office.hears(HE, "He Ping")
+        assert "mailbox" not in await officer.text("/")

@@ -1,0 +1,182 @@
+"""A developer's portal on another site, with unchanged libraries and the lines of ``/docs``, in a trial and with sign-in by e-mail."""
+
+import asyncio
+import json
+import re
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from html import unescape
+from pathlib import Path
+from typing import Any
+
+import pytest
+from playwright.async_api import Page, expect
+from starlette.applications import Starlette
+from starlette.requests import Request
+from starlette.responses import HTMLResponse, Response
+from starlette.routing import Route
+
+from deploy.demo.caller import Caller, path_of
+from shared.kernel.actor import Role
+from tests.e2e.pages.test_sign_in_by_mail import guests
+from tests.e2e.test_ballot_during_outage import NOTICE_DAYS, PROPOSAL
+from tests.integration.http.sockets import listening
+from tests.support.association import association, with_convention
+from tests.support.browser import chromium
+from tests.support.credentials import credential_of
+from tests.support.eventually import eventually
+from tests.support.node import FOLDER, node_with
+from tests.support.other_page import authorize, for_code, for_renewal
+from tests.support.postgres import TestPostgres
+from tests.support.topologies import Suite, embedded
+
+HERE = Path(__file__).parent / "frontend"
+PACKAGES = ("oidc-client-ts@3.3.0", "openapi-fetch@0.14.0", "openid-client@6.8.1")
+SCRIPTS = {
+    "/oidc-client-ts.js": "oidc-client-ts/dist/browser/oidc-client-ts.min.js",
+    "/openapi-fetch.js": "openapi-fetch/dist/index.mjs",
+}
+WAIT_MS = 20_000
+
+
+class Portal:
+    """The developer's site. ``suite``: the one that it calls."""
+
+    origin: str
+    suite: Suite
+
+    @property
+    def api(self) -> str:
+        return str(self.suite.http.base_url).rstrip("/")
+
+    async def serve(self, request: Request) -> Response:
+        if script := SCRIPTS.get(request.url.path):
+            code = (FOLDER / "node_modules" / script).read_bytes()
+            return Response(code, media_type="text/javascript")
+        docs = (await self.suite.http.get("/docs")).text
+        (lines,) = re.findall('<pre id="person"[^>]*><code>(.*?)</code>', docs, re.DOTALL)
+        page = (HERE / "portal.html").read_text().replace("API", self.api)
+        return HTMLResponse(page.replace("SIGN_IN", unescape(lines)))
+
+
+@asynccontextmanager
+async def allowed_portal(patch: pytest.MonkeyPatch) -> AsyncIterator[Portal]:
+    """For a browser, ``localhost`` is another site than 127.0.0.1, so its requests carry no cookies of the suite."""
+    await asyncio.to_thread(node_with, *PACKAGES)
+    portal = Portal()
+    async with listening(Starlette(routes=[Route("/{path:path}", portal.serve)])) as site:
+        portal.origin = f"http://localhost:{site.port}"
+        patch.setenv("GONGYUE_ALLOWED_ORIGINS", portal.origin)
+        yield portal
+
+
+async def shows(tab: Page, text: str) -> None:
+    await expect(tab.locator("output")).to_have_text(text, timeout=WAIT_MS)
+
+
+async def kept(tab: Page) -> Any:
+    """The tokens that the library has."""
+    (user,) = await tab.evaluate("Object.values(sessionStorage)")
+    return json.loads(user)
+
+
+async def begin(tab: Page, portal: Portal) -> None:
+    """Open the portal and ask for something that needs a token."""
+    await tab.clock.install()
+    await tab.goto(portal.origin)
+    await shows(tab, "signed out")
+    await tab.click("#units")
+
+
+async def renews_by_itself(tab: Page) -> None:
+    await shows(tab, "signed in")
+    first = await kept(tab)
+    await tab.clock.fast_forward("14:01")
+    await shows(tab, "renewed")
+    assert (await kept(tab))["access_token"] != first["access_token"]
+
+
+async def signs_out(tab: Page, portal: Portal) -> None:
+    """The visitor returns to the portal, and a copy of the refresh token is worth nothing."""
+    copy = for_renewal(await kept(tab))
+    await tab.click("#leave")
+    await shows(tab, "signed out")
+    assert tab.url == f"{portal.origin}/"
+    assert (await portal.suite.http.post("/issuer/token", data=copy)).status_code == 400
+
+
+async def strict_library_signs_in(portal: Portal, unit: str) -> None:
+    """As a person, and as a system with a credential of the trial, which then reads the inbox of its unit."""
+    node = await asyncio.to_thread(node_with, *PACKAGES)
+    script = FOLDER / "strict.mjs"
+    script.write_text((HERE / "strict.mjs").read_text())
+    given = (f"{portal.api}/issuer", portal.origin, *await credential_of(portal.api, unit))
+    run = await asyncio.create_subprocess_exec(node, script, *given, stdout=asyncio.subprocess.PIPE)
+    got = json.loads((await run.communicate())[0])
+    assert got["person"] == "dev:secretary"
+
+    async def reads() -> bool:
+        return (await Caller(portal.suite.http, got["system"]).ask("GET", "/v1/inbox")).is_success
+
+    await eventually(reads)
+
+
+async def renewal_keeps_no_mandate(portal: Portal, chief: Caller, unit: str) -> None:
+    http, path = portal.suite.http, f"/v1/members/{unit}/representatives"
+    colleague = {"kind": "entrusted", "name": "王芳", "scopes": ["vote"]}
+    mandate = await chief.post(path, {**colleague, "subject": {"sub": "dev:wang"}}, expect=201)
+    back = await http.get(authorize(redirect_uri=f"{portal.origin}/signed-in", login_hint="wang"))
+    tokens = (await http.post("/issuer/token", data=for_code(back))).json()
+    assert (await Caller(http, tokens["access_token"]).get("/v1/mandates"))["items"]
+    await chief.post(f"{path}/{mandate['id']}/removal")
+    renewed = (await http.post("/issuer/token", data=for_renewal(tokens))).json()
+    assert (await Caller(http, renewed["access_token"]).get("/v1/mandates"))["items"] == []
+
+
+async def test_in_a_trial_a_member_signs_in_renews_votes_and_signs_out(
+    postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async with allowed_portal(monkeypatch) as portal, embedded(postgres) as portal.suite:
+        await with_convention(portal.suite)
+        async with association(portal.suite, 3) as story, chromium() as browser:
+            ballot = await story.holder(Role.SECRETARY).post("/v1/proposals", PROPOSAL, expect=201)
+            await story.days(NOTICE_DAYS)
+            tab = await browser.new_page()
+            await begin(tab, portal)
+            await tab.get_by_role("link", name="member A").click()
+            await renews_by_itself(tab)
+            await tab.click("#vote")
+            await shows(tab, "voted for")
+            unit = (await kept(tab))["profile"]["sub"].removeprefix("dev:")
+            voter = story.unit(story.units.index(unit))
+            assert (await voter.get(path_of(ballot)))["own_vote"] == "for"
+
+            own = await browser.new_page()
+            await own.goto(f"{portal.api}/sign-in?login_hint=member-a&to=/en/mandates")
+            await own.get_by_role("link", name="Systems").click()
+            await expect(own.get_by_role("button", name="Connect a system")).to_be_visible()
+            await strict_library_signs_in(portal, unit)
+            await renewal_keeps_no_mandate(portal, voter, unit)
+            await signs_out(tab, portal)
+
+
+async def test_by_mail_a_person_signs_in_renews_and_is_asked_again_after_signing_out(
+    postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async with allowed_portal(monkeypatch) as portal, guests(postgres, monkeypatch) as they:
+        portal.suite = they.suite
+        await they.become("public")
+        browser, address = they.page.context.browser, "zhao@unit.example"
+        assert browser
+        tab = they.page = await browser.new_page()  # with scripts
+        await begin(tab, portal)
+        await tab.fill('[name="address"]', address)
+        await tab.click("button")
+        await expect(tab.locator('[name="code"]')).to_be_visible()
+        await they.type_code(str(they.mails.to(address)[-1]["Subject"])[:9])
+        await renews_by_itself(tab)
+        await tab.click("#units")
+        await shows(tab, "0 units")
+        await signs_out(tab, portal)
+        await tab.click("#units")
+        await expect(tab.locator('[name="address"]')).to_be_visible()

@@ -1,0 +1,299 @@
+"""What pages, cases, notices and accessions make of a changed convention. All services run, and each test has its own articles."""
+
+from collections.abc import AsyncIterator, Awaitable, Callable
+from datetime import date, timedelta
+from typing import Any
+
+import httpx
+import pytest
+import pytest_asyncio
+from jinja2.filters import do_striptags as striptags
+from sqlalchemy import text
+from starlette.applications import Starlette
+
+from deploy.demo.caller import path_of
+from services.portal.app import Portal
+from services.portal.sign_in import MEMBER, TOKEN, SignIn
+from shared.contracts.amendments import ConventionDescribed
+from tests.support import proposal_requests as ballots
+from tests.support.case_stages import REPORTED, RESULT, SAID, an_inspection, decided, do, officer
+from tests.support.documented import document_of
+from tests.support.postgres import ZONE, TestPostgres
+from tests.support.suite import code_of
+from tests.support.world import Who, World, peopled_world
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+Json = dict[str, Any]
+Read = Callable[..., Awaitable[str]]
+DAY = timedelta(days=1)
+OLDER = "This English text is older than the Chinese one"
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def world(postgres: TestPostgres) -> AsyncIterator[World]:
+    async with peopled_world(postgres) as world:
+        yield world
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def read(world: World) -> AsyncIterator[Read]:
+    """Returns the words of a page, by default as the representative of the unit ``own`` sees it."""
+    api = httpx.AsyncClient(transport=httpx.ASGITransport(world.host), base_url=world.http.base_url)
+    sign_in = SignIn(
+        api, api, provider="", client_id="x", audience="x", url="http://x", roles_claim="roles"
+    )
+    documents = [document_of(world.apps[name]) for name in ("cases", "amendments")]
+
+    async def words(path: str, who: Who = Who.FULL, *, as_html: bool = False) -> str:
+        portal = Portal(api, lambda: documents, ZONE, "http://x", sign_in)  # keeps no older text
+        pages = httpx.ASGITransport(Starlette(routes=portal.routes()))
+        cookie = f"{TOKEN}={world.bearer(who)}; {MEMBER}={world.own}"
+        async with httpx.AsyncClient(transport=pages, base_url="http://x/en") as visitor:
+            page = await visitor.get(path.removeprefix("/v1"), headers={"Cookie": cookie})
+        html = page.raise_for_status().text
+        return html if as_html else striptags(html)
+
+    async with api:
+        yield words
+
+
+def change(kind: str, id: str, **texts: str) -> Json:
+    return {"kind": kind, "id": id} | ({"texts": texts} if texts else {})
+
+
+async def today(world: World) -> date:
+    return date.fromisoformat((await world.as_(Who.REGISTRAR).get("/v1/register"))["as_of"])
+
+
+async def amend(world: World, *changes: Json, days: int = 1, **draft: Any) -> tuple[int, date]:
+    """Adopt and promulgate an amendment that is in force after ``days``. Returns its version and first day."""
+    adopted = await ballots.decided(world, changes=list(changes), **draft)
+    day = await today(world) + days * DAY
+    path = f"{path_of(adopted)}/promulgation"
+    done = await world.as_(Who.SECRETARY).post(path, {"in_force_on": str(day)})
+    await world.pass_time(timedelta(seconds=1))
+    return done["convention_version"], day
+
+
+async def accuse(world: World, provision: str, first: date, last: date) -> httpx.Response:
+    alleged = {"provision": provision, "facts": "事实。", "from_on": str(first), "to_on": str(last)}
+    body = {**SAID, "respondent": world.other, "allegations": [alleged]}
+    return await world.as_(Who.CASE_OFFICER).ask("POST", "/v1/violation-cases", body)
+
+
+async def alleged(world: World, provision: str, first: date, last: date) -> list[tuple[str, str]]:
+    """The first and last days of the allegations in a new case."""
+    case = (await accuse(world, provision, first, last)).raise_for_status().json()
+    opening, *_ = (await world.as_(Who.CASE_OFFICER).get(f"{path_of(case)}/docket"))["items"]
+    return [(one["from_on"], one["to_on"]) for one in opening["details"]["allegations"]]
+
+
+async def inspect(world: World, provision: str) -> httpx.Response:
+    body = {**SAID, "provisions": [provision], "audience": {"kind": "all"}}
+    return await world.as_(Who.CASE_OFFICER).ask("POST", "/v1/inspections", body)
+
+
+async def notices(world: World, kind: str, sub: str = Who.FULL, unit: str = "") -> list[Json]:
+    """The notices of one kind in the inbox of a unit, latest first."""
+    reader = world.caller(sub, member=unit or world.own)
+    inbox = (await reader.get("/v1/inbox?limit=200"))["items"]
+    return [await reader.get(path_of(n)) for n in inbox if n["kind"] == f"amendments.{kind}.v1"]
+
+
+async def test_a_change_in_chinese_keeps_the_english_text_and_marks_it_as_older(
+    world: World, read: Read
+) -> None:
+    english, secretary = "The wording of Art. 8.", world.as_(Who.SECRETARY)
+    ballot = await ballots.proposed(world, changes=[change("replace", "art_8", zh="其一。")])
+    for path in (path_of(ballot), f"{path_of(ballot)}?do=vote"):
+        shown = await read(path)
+        assert f"{english} (This English text does not show the change that is proposed" in shown
+        assert "deleted" not in shown
+        assert OLDER not in shown
+    for wording in ("其二。", "其三。"):
+        version, _ = await amend(world, change("replace", "art_8", zh=wording), days=0)
+
+    async def article() -> tuple[str, bool]:
+        (found,) = (await secretary.get("/v1/convention/articles/8"))["provisions"]
+        return found["texts"]["en"], found["is_translation_older"]
+
+    assert await article() == (english, True)
+    assert f"{english} ({OLDER}" in await read(f"/convention?version={version}")
+    for kind in ("text/markdown", "application/akn+xml"):
+        file = await secretary.ask("GET", "/v1/convention?lang=en", headers={"Accept": kind})
+        assert f"(translation of an earlier wording) {english}" in file.text
+    confirmed = {"provision_id": "art_8", "text": english, "reasons": "仍然适用。"}
+    await secretary.post("/v1/convention/translations", confirmed, expect=201)
+    assert await article() == (english, False)
+
+
+async def test_the_correction_of_a_result_begins_with_both_of_its_languages(
+    world: World, read: Read
+) -> None:
+    """From an empty form, a correction in Chinese would drop the English text and the summary."""
+    result = {"text": {"zh": "其结果。", "en": "Its result."}, "summary": {"zh": "其摘要。"}}
+    case = await do(officer(world, 1), await decided(world), "publication", result)
+    form = await read(f"{path_of(case)}?do=addendum", Who.CASE_OFFICER)
+    assert all(words in form for words in ("其结果。", "Its result.", "其摘要。"))
+
+
+async def test_an_article_that_a_vote_inserted_can_be_enforced(world: World) -> None:
+    _, day = await amend(world, change("insert", "art_4-1", zh="新的义务。"))
+    await world.pass_time(DAY)
+    assert await alleged(world, "art_4-1", day - DAY, day) == [(str(day), str(day))]
+    assert (await inspect(world, "art_4-1")).status_code == 201
+    reported = [{**REPORTED["allegations"][0], "provision": "art_4-1"}]
+    report = {**REPORTED, "respondent": world.other, "allegations": reported}
+    await world.as_(Who.FULL).post("/v1/reports", report, expect=201)
+    await world.as_(Who.FULL).get("/v1/case-results?provision=art_4-1")
+    assert await alleged(world, "art_4", day - DAY, day) == [(str(day - DAY), str(day))]
+
+
+async def test_a_repealed_article_binds_only_until_its_repeal(world: World) -> None:
+    _, day = await amend(world, change("repeal", "art_12"))
+    assert (await inspect(world, "art_12")).status_code == 201
+    await world.pass_time(DAY)
+    before = day - DAY
+    assert await alleged(world, "art_12", before, day) == [(str(before), str(before))]
+    for refused in (await accuse(world, "art_12", day, day), await inspect(world, "art_12")):
+        assert code_of(refused) == (422, "provision_repealed")
+        assert str(day) in refused.json()["detail"]
+
+
+async def test_a_new_item_is_a_change_of_its_article(world: World) -> None:
+    _, day = await amend(world, change("insert", "art_9_5", zh="新的一项。"))
+    await world.pass_time(DAY)
+    before, first = str(day - DAY), str(day)
+    assert await alleged(world, "art_9", day - DAY, day) == [(before, before), (first, first)]
+    assert await alleged(world, "art_9_5", day - DAY, day) == [(first, first)]
+    assert await alleged(world, "art_9_1", day - DAY, day) == [(before, first)]
+
+
+async def test_versions_that_the_first_releases_published_come_right(world: World) -> None:
+    """Those releases sent no description and set no reminder. Nobody gets a notice twice."""
+    _, day = await amend(world, change("repeal", "art_14"), days=2)
+    published = await notices(world, "convention.promulgated")
+    async with world.database("cases").begin() as work:
+        await work.run(text("UPDATE convention_versions SET repealed = '{}'"))
+    async with world.database("amendments").begin() as work:
+        await work.run(text("UPDATE versions SET remind_at = NULL"))
+        forget = text("UPDATE outgoing_events SET type = 'x' WHERE type = :type")
+        await work.run(forget, type=ConventionDescribed.type)
+    begun = await notices(world, "convention.came_into_force")
+    await world.pass_time(timedelta(seconds=1))
+    await world.pass_time(3 * DAY)
+    assert code_of(await accuse(world, "art_14", day, day)) == (422, "provision_repealed")
+    assert await notices(world, "convention.promulgated") == published
+    latest, *earlier = await notices(world, "convention.came_into_force")
+    assert earlier == begun
+    assert "Art. 14 (repealed)" in latest["body"]["en"]
+
+
+async def test_the_ballot_says_what_a_vote_does(world: World, read: Read) -> None:
+    ballot = await ballots.opened(world)
+    await world.pass_time(timedelta(seconds=1))
+    notice, *_ = await notices(world, "proposal.opened")
+    for words in (await read(path_of(ballot)), notice["body"]["en"]):
+        assert "bstaining or not voting has the effect of a “no”" in words
+        assert "After the close, everybody can see how" in words
+
+
+async def test_a_unit_sees_its_vote_after_the_close(world: World, read: Read) -> None:
+    assert "Your unit voted “For”." in await read(path_of(await ballots.decided(world)))
+
+
+async def test_the_notice_of_a_version_has_the_old_and_the_new_words(world: World) -> None:
+    await amend(
+        world,
+        change("replace", "art_16", zh="{{ 新的 }}文字。", en="Other words."),
+        change("replace", "art_17", zh="只有中文。"),
+        change("insert", "art_17-1", zh="新的一条。", en="A new one."),
+        rule_changes=[{"key": "ballot.extension_term", "value": {"days": 11}}],
+        days=0,
+    )
+    notice, *_ = await notices(world, "convention.promulgated")
+    *quoted, rule = notice["body"]["en"].splitlines()[1:]
+    assert quoted == [
+        "Art. 16: “The wording of Art. 16.” becomes “Other words.”",
+        "Art. 17: “第十七条的示例文字。” becomes “只有中文。”",
+        "Art. 17-1 (new): “A new one.”",
+    ]
+    assert rule.endswith("becomes “11 days”")
+    assert "第16条：“第十六条的示例文字。”改为“{{ 新的 }}文字。”" in notice["body"]["zh"]
+
+
+async def test_a_unit_that_joins_before_the_first_day_of_a_version_hears_of_it(
+    world: World, read: Read
+) -> None:
+    version, _ = await amend(world, change("replace", "art_7", zh="以后的条文。"), days=3)
+    assert f"Version {version} is published, and binds all members" in await read("/convention")
+    unit = await world.member("newcomer")
+    await world.pass_time(4 * DAY)
+    notice, *_ = await notices(world, "convention.came_into_force", "newcomer", unit)
+    assert notice["title"]["en"] == f"Version {version} of the convention is in force"
+    assert "以后的条文。" in notice["body"]["zh"]
+
+
+async def test_application_and_certificate_name_the_wording_that_was_signed(
+    world: World, read: Read
+) -> None:
+    """It is the one in force, and not one that is still to come or came later."""
+    registrar = world.as_(Who.REGISTRAR)
+    signed, _ = await amend(world, change("replace", "art_6", zh="签署的条文。"), days=0)
+    await amend(world, change("replace", "art_6", zh="以后的条文。"), days=2)
+    unit = await world.member(Who.FULL)
+    await world.pass_time(3 * DAY)
+
+    async def wording(version: int) -> Json:
+        digest = (await registrar.get(f"/v1/convention?version={version}"))["digest"]
+        return {"convention_version": version, "text_digest": digest}
+
+    async def certificate(member: str) -> Json:
+        made: Json = await registrar.post(f"/v1/members/{member}/certificates", expect=201)
+        return made
+
+    applications = (await registrar.get("/v1/applications?limit=200"))["items"]
+    (application,) = (one for one in applications if one["member_id"] == unit)
+    assert application["signed_text"] == await wording(signed)
+    assert (await certificate(unit))["signed_text"] == await wording(signed)
+    (founder,) = (await registrar.get("/v1/members?q=Founder"))["items"]
+    assert (await certificate(founder["id"]))["signed_text"] == await wording(1)
+    assert (await certificate(await world.imported()))["signed_text"] is None
+    own = await certificate(world.own)
+    shown = await read(f"/members/{world.own}/certificates/{own['id']}")
+    assert "It signed version 1 of the convention." in shown
+
+
+async def test_records_cite_the_wording_that_counted(world: World, read: Read) -> None:
+    case = await do(officer(world, 1), await decided(world), "publication", RESULT)
+    inspection, asked_on = await an_inspection(world), await today(world)
+    result = (await world.as_(Who.FULL).get("/v1/case-results"))["items"][0]
+    (applied,) = result["applied"]
+    old, new = applied["convention_version"], "A new duty."
+    version, _ = await amend(world, change("replace", "art_13", zh="新的义务。", en=new))
+    await world.pass_time(DAY)
+    assert new in await read("/convention")
+
+    for path, query in (
+        (path_of(case), f"version={old}"),
+        (path_of(result), f"version={old}"),
+        ("/case-results", f"version={old}"),
+        (path_of(inspection), f"on={asked_on}"),
+    ):
+        page = await read(path, as_html=True)
+        assert f'<a href="/en/convention?{query}#art_13">Article 13 (' in page
+        assert new not in page.rpartition("</search>")[2]
+        assert new not in await read(f"/convention?{query}")
+    form = await read("/violation-cases?do=new", Who.CASE_OFFICER)
+    assert f"Article 13 (since version {version}) {new}" in form
+
+
+async def test_a_proposal_begins_with_the_latest_version(world: World, read: Read) -> None:
+    """The API accepts no other one, also while it is not in force."""
+    version, _ = await amend(world, change("replace", "art_15", zh="以后施行。"))
+    form = await read("/proposals?do=new&provision=art_15", Who.SECRETARY, as_html=True)
+    await world.pass_time(DAY)
+    assert f'name="base_version" value="{version}"' in form
+    assert f"Version {version} is published" in form
+    assert ">以后施行。</textarea>" in form

@@ -1,0 +1,124 @@
+"""The convention of another industry needs no code changes: its headings, rules and sectors are imported with its text."""
+
+from datetime import datetime, timedelta
+
+from tests.integration.amendments.convention.test_texts import CONVENTION, IMPORTS
+from tests.integration.amendments.office import Office, a_draft
+from tests.support.suite import code_of
+from tests.unit.amendments.text_import.test_published_pages import CHINESE, ENGLISH
+
+TEXT = """货运行业自律公约
+第一节 货运单位应当按时交货。
+1. 不得超载；
+2. 不得疲劳驾驶。
+第二节 四分之一以上单位可以提议修改。
+第三节 五分之三以上（不含本数）单位同意的，予以修改。
+"""
+HEADINGS = {"chapter": "第{一}编", "article": "第{一}节", "item": "{1}.", "annex": "附录{一}"}
+RULES = [
+    {
+        "key": "amendment.initiative",
+        "value": {"numerator": 1, "denominator": 4},
+        "article": "2",
+    },
+    {
+        "key": "amendment.adoption",
+        "value": {"numerator": 3, "denominator": 5, "inclusive": False},
+        "article": "3",
+    },
+    {"key": "ballot.notice_term", "value": {"months": 0, "days": 90}, "article": "3"},
+]
+SECTORS = [
+    {"key": "road", "name_zh": "公路运输", "name_en": "Road"},
+    {"key": "rail", "name_zh": "铁路运输", "name_en": "Rail"},
+]
+
+
+async def test_a_convention_with_other_headings_rules_and_sectors_can_be_used(
+    empty: Office,
+) -> None:
+    """It has other headings, no translation, other majorities, a notice term of 90 days, and other sectors."""
+    body = {
+        "text": TEXT,
+        "title": {"zh": "货运行业自律公约"},
+        "headings": {"zh": HEADINGS},
+        "rule_changes": RULES,
+        "sectors": SECTORS,
+    }
+    imported = await empty.secretary.post(IMPORTS, body, expect=201)
+    assert (imported["chapters"], imported["articles"], imported["items"]) == (0, 3, 2)
+    (announced,) = await empty.announced("amendments.rulebook.in_force.v1")
+    assert [sector["key"] for sector in announced["sectors"]] == ["road", "rail"]
+    provisions = (await empty.public.get(CONVENTION))["provisions"]
+    assert [p["label"]["zh"] for p in provisions] == ["第一节", "1.", "2.", "第二节", "第三节"]
+
+    units = await empty.members(20)
+    draft = a_draft("art_1_2")
+    proposal = await empty.propose(empty.as_member(units[0]), draft)
+    assert proposal["needed"] == {
+        "needed": 5,
+        "of": 20,
+        "ratio": {"numerator": 1, "denominator": 4, "inclusive": True, "of": "members"},
+        "basis": {"rule": "amendment.initiative", "article": "2", "rulebook_version": 2},
+    }
+    for unit in units[1:5]:
+        path = f"/v1/proposals/{proposal['id']}/supports"
+        await empty.as_member(unit).ask("PUT", path, expect=200)
+    called = await empty.read(proposal)
+    notice = datetime.fromisoformat(called["due_at"]) - datetime.fromisoformat(called["created_at"])
+    assert timedelta(days=90) < notice <= timedelta(days=91)
+    ballot = await empty.open(proposal)
+    assert ballot["needed"]["needed"] == 13
+    await empty.votes(ballot, units[:12])
+    assert (await empty.count(ballot))["status"] == "rejected"
+
+    wrong = a_draft("art_3")
+    refused = await empty.secretary.ask("POST", "/v1/proposals", wrong)
+    assert (code_of(refused)[0], refused.json()["keys"]) == (422, ["amendment.adoption"])
+
+
+async def test_an_english_convention_is_binding_in_english_and_can_be_amended(
+    empty: Office,
+) -> None:
+    """The dry run names the rules whose articles it does not have, and the forms of its headings."""
+    body = {"text": ENGLISH, "title": {"en": "Code of Conduct"}}
+    checked = await empty.secretary.post(f"{IMPORTS}?dry_run=true", body, expect=201)
+    without = {rule["key"]: rule["article"] for rule in checked["rules_without_article"]}
+    assert without["amendment.adoption"] == "27"
+    forms = {heading["kind"]: heading["form"] for heading in checked["headings"]}
+    assert forms == {"chapter": "Part {One}", "article": "Section {1}", "item": "({a})"}
+    rule = {"numerator": 2, "denominator": 3}
+    founded = {"key": "amendment.adoption", "value": rule, "article": "3"}
+    imported = await empty.secretary.post(IMPORTS, {**body, "rule_changes": [founded]}, expect=201)
+    assert "amendment.adoption" not in {r["key"] for r in imported["rules_without_article"]}
+
+    text = await empty.public.get(CONVENTION)
+    assert (text["binding"], text["titles"]) == ("en", {"zh": None, "en": "Code of Conduct"})
+    markdown = await empty.public.ask("GET", CONVENTION, headers={"Accept": "text/markdown"})
+    assert markdown.headers["content-language"] == "en"
+    assert "**Section 4** Force" in markdown.text
+    assert "translation" not in markdown.text
+    replaced = {"kind": "replace", "id": "art_4", "texts": {"en": "In force at once."}}
+    draft = {"base_version": 1, "changes": [replaced], "title": {"en": "Force"}}
+    sent = {**draft, "reasons": {"en": "Clearer."}}
+    proposal = await empty.secretary.post("/v1/proposals", sent, expect=201)
+    (change,) = (await empty.secretary.get(f"/v1/proposals/{proposal['id']}/redline"))["provisions"]
+    assert (change["id"], change["zh"]) == ("art_4", [])
+
+    busy = await empty.secretary.post(f"{IMPORTS}?dry_run=true", body, expect=201)
+    assert busy["can_be_imported"] is False
+    await empty.secretary.post(IMPORTS, body, expect=409)
+
+
+async def test_an_article_can_be_inserted_into_a_section(empty: Office) -> None:
+    body = {"text": CHINESE, "title": {"zh": "货运行业自律公约"}}
+    imported = await empty.secretary.post(IMPORTS, body, expect=201)
+    assert (imported["chapters"], imported["sections"], imported["articles"]) == (2, 3, 3)
+    texts = {"zh": "成员应当培训驾驶员。"}
+    new = {"kind": "insert", "id": "art_2-1", "texts": texts}
+    draft = {"base_version": 1, "title": {"zh": "培训"}, "reasons": {"zh": "安全。"}}
+    await empty.secretary.post("/v1/proposals", {**draft, "changes": [new]}, expect=201)
+    wrong = {**new, "parent": "ch_1_1"}
+    await empty.secretary.post("/v1/proposals", {**draft, "changes": [wrong]}, expect=422)
+    exported = await empty.public.ask("GET", CONVENTION, headers={"Accept": "application/akn+xml"})
+    assert '<section eId="chp_1__sec_2">' in exported.text

@@ -1,0 +1,68 @@
+"""A service that is installed later receives all versions of the convention and the newest rulebook."""
+
+import asyncio
+from dataclasses import replace
+
+from pydantic import SecretStr
+from sqlalchemy import text
+
+from services.cases.service import cases
+from services.cases.settings import CasesSettings
+from services.cases.violations.store import convention_in_versions
+from shared.db.retention import delete_old_rows
+from shared.db.rulebooks import newest_rulebook
+from shared.db.work import Database
+from shared.kernel.ratio import Ratio
+from shared.messaging.memory import MemoryBus
+from shared.service import Service
+from tests.integration.amendments.convention.test_texts import IMPORTS
+from tests.integration.amendments.office import Office, a_draft
+from tests.integration.amendments.proposals.test_proposals import ADOPTION, INITIATIVE
+from tests.support.convention import an_import
+from tests.support.eventually import eventually
+from tests.support.postgres import TestPostgres, create_tables
+from tests.support.suite import SUITE, running
+
+ALONE = SUITE.model_copy(update={"services": frozenset({"amendments"})})
+
+
+async def delete_old_events(database: Database) -> None:
+    """Wait until all events are published, then delete those that are not retained, as if they were old."""
+
+    async def is_published() -> bool:
+        async with database.begin() as work:
+            waiting = "SELECT count(*) = 0 FROM outgoing_events WHERE published_at IS NULL"
+            return bool(await work.value(text(waiting)))
+
+    await eventually(is_published)
+    async with database.begin() as work:
+        await work.run(text("UPDATE outgoing_events SET published_at = '2000-01-01'"))
+        await delete_old_rows(work)
+
+
+async def test_a_service_that_is_installed_later_receives_all_versions_and_the_rulebook(
+    service: Service, postgres: TestPostgres
+) -> None:
+    tables = cases(suite=SUITE).tables
+    url = await asyncio.to_thread(
+        postgres.clone, "later_cases", lambda url: create_tables(url, tables)
+    )
+    later = cases(CasesSettings(database_url=SecretStr(url)), SUITE)
+    bus = MemoryBus()
+    async with running(replace(service, suite=ALONE), bus) as app:
+        async with app.database.begin() as work:
+            office = Office(app, service, work.now)
+        await office.secretary.post(IMPORTS, an_import(), expect=201)
+        await office.members(1)
+        draft = a_draft("art_27", rule_changes=[ADOPTION, INITIATIVE])
+        await office.promulgate(await office.adopt(draft))
+        await delete_old_events(app.database)
+        async with running(later, bus) as newcomer:
+
+            async def knows_both() -> bool:
+                async with newcomer.database.begin() as work:
+                    versions = [v.number for v in await convention_in_versions(work)]
+                    rulebook = await newest_rulebook(work)
+                return versions == [1, 2] and rulebook.ratio("amendment.adoption") == Ratio(3, 4)
+
+            await eventually(knows_both)

@@ -1,0 +1,89 @@
+"""The founding of a convention: the initiating units sign, and the text is published (Art. 26)."""
+
+import asyncio
+from datetime import timedelta
+from random import Random
+
+from deploy.demo.member_list import invented_identifier
+from tests.integration.amendments.convention.test_texts import CONVENTION, IMPORTS
+from tests.integration.amendments.office import Json, Office
+from tests.support.convention import an_import
+from tests.support.founding import ONE_AGREES, an_initiating_unit
+from tests.support.suite import code_of
+
+FOUNDING = "/v1/founding"
+
+
+async def name_units(office: Office, count: int, **but: str) -> Json:
+    """Import a text that waits for its founding, and name ``count`` units. ``but``: other fields of the first unit."""
+    await office.secretary.post(IMPORTS, an_import(awaits_founding=True), expect=201)
+    draw = Random(count)
+    units = [an_initiating_unit(invented_identifier(draw), f"legal {n}") for n in range(count)]
+    units[0] |= but
+    named: Json = await office.secretary.post(FOUNDING, {"units": units}, expect=201)
+    return named
+
+
+async def test_the_last_signature_makes_the_convention_valid(empty: Office) -> None:
+    """All units sign at the same time. A single event announces them as members."""
+    named = await name_units(empty, 12)
+    assert (named["status"], len(named["units"])) == ("named", 12)
+    signatories = [empty.app.as_(f"legal {n}") for n in range(12)]
+    early = await empty.secretary.ask("POST", f"{FOUNDING}/publication")
+    assert code_of(early) == (409, "not_allowed_now")
+    signed = await asyncio.gather(*(s.post(f"{FOUNDING}/signatures") for s in signatories))
+    assert sorted(answer["status"] for answer in signed) == ["named"] * 11 + ["valid"]
+    (founded,) = await empty.announced("amendments.convention.founded.v1")
+    assert len(founded["initiating_units"]) == 12
+    again = await signatories[0].ask("POST", f"{FOUNDING}/signatures")
+    assert code_of(again) == (409, "signed_already")
+    stranger = await empty.app.as_("stranger").ask("POST", f"{FOUNDING}/signatures")
+    assert code_of(stranger) == (404, "not_found")
+
+
+async def test_a_late_publication_is_recorded_as_late_but_valid(empty: Office) -> None:
+    await name_units(empty, 1)
+    await empty.app.as_("legal 0").post(f"{FOUNDING}/signatures")
+    assert not (await empty.public.get(CONVENTION))["is_in_force"]
+    await empty.at(empty.register.now + timedelta(days=40))
+    assert (await empty.public.get(FOUNDING))["is_late"]
+    published = await empty.secretary.post(f"{FOUNDING}/publication")
+    assert (published["status"], published["is_late"]) == ("published", True)
+    shown = await empty.public.get(CONVENTION)
+    assert (shown["version"]["version"], shown["is_in_force"]) == (1, True)
+
+
+async def test_units_and_text_can_be_changed_until_all_have_signed(empty: Office) -> None:
+    """The same text again keeps the signatures. Other rules do not, and what was read before them cannot be signed."""
+    await name_units(empty, 2)
+    await empty.app.as_("legal 0").post(f"{FOUNDING}/signatures")
+    await empty.secretary.post(IMPORTS, an_import(awaits_founding=True), expect=201)
+    assert (await empty.public.get(FOUNDING))["units"][0]["signed_at"]
+    read = {"rulebook_version": (await empty.public.get(CONVENTION))["version"]["rulebook_version"]}
+    other = an_import(awaits_founding=True, rule_changes=[ONE_AGREES])
+    await empty.secretary.post(IMPORTS, other, expect=201)
+    first, _ = (await empty.public.get(FOUNDING))["units"]
+    assert (first["signed_at"], first["emails"]) == (None, [])
+    stale = await empty.app.as_("legal 0").ask("POST", f"{FOUNDING}/signatures", read)
+    assert code_of(stale) == (409, "text_changed")
+    for n in range(2):
+        await empty.app.as_(f"legal {n}").post(f"{FOUNDING}/signatures")
+    units = {"units": [an_initiating_unit(invented_identifier(Random(9)), "legal 9")]}
+    assert code_of(await empty.secretary.ask("POST", FOUNDING, units)) == (409, "founding_begun")
+    assert code_of(await empty.secretary.ask("POST", IMPORTS, other)) == (409, "convention_in_use")
+
+
+async def test_a_signed_convention_is_published_by_itself_after_the_last_day(empty: Office) -> None:
+    await name_units(empty, 1)
+    await empty.app.as_("legal 0").post(f"{FOUNDING}/signatures")
+    (due,) = (await empty.secretary.get("/v1/amendments-agenda?mine=true"))["items"]
+    assert await empty.run_timer("founding") == 0
+    await empty.at(due["ends_at"])
+    assert [await empty.run_timer("founding") for _ in range(2)] == [1, 0]
+    assert (await empty.public.get(CONVENTION))["is_in_force"]
+
+
+async def test_a_convention_in_force_cannot_be_founded(office: Office) -> None:
+    units = {"units": [an_initiating_unit(invented_identifier(Random(1)), "legal 0")]}
+    assert code_of(await office.secretary.ask("POST", FOUNDING, units)) == (409, "already_valid")
+    await office.public.get(FOUNDING, expect=404)

@@ -1,0 +1,148 @@
+"""The effect of a changed rule on the past equals a replay of the same acts in an association with this rule (Art. 27)."""
+
+from datetime import timedelta
+from typing import Any
+
+import pytest
+
+from deploy.demo.caller import if_match, path_of
+from services.amendments.service import amendments
+from services.amendments.settings import AmendmentsSettings
+from shared.messaging.memory import MemoryBus
+from shared.service import Part
+from tests.integration.amendments.office import Json, Office, a_draft
+from tests.support.convention import an_import
+from tests.support.office import migrated
+from tests.support.postgres import TestPostgres
+from tests.support.suite import running
+
+MEMBERS = 21
+FOR = {"art_1": 15, "art_2": 18, "art_3": 12}
+"""How many units vote for each amendment: by two thirds, the first two are adopted."""
+
+SHARE = {"inclusive": True, "of": "members"}
+RULES: list[tuple[str, Json, str]] = [
+    ("amendment.adoption", {"numerator": 3, "denominator": 4, **SHARE}, "results"),
+    ("amendment.adoption", {"numerator": 1, "denominator": 2, **SHARE}, "results"),
+    ("ballot.voting_term", {"months": 0, "days": 20}, "votes"),
+    ("ballot.voting_term", {"months": 0, "days": 40}, "votes"),
+    ("ballot.extension_term", {"months": 0, "days": 5}, "extensions"),
+    ("proposal.support_term", {"months": 0, "days": 30}, "ballots"),
+]
+
+
+class Life:
+    """What people do in an association, always on the same days, and what comes of it."""
+
+    def __init__(self, office: Office) -> None:
+        self.office = office
+        self.made: dict[str, Json] = {}
+        self.results: dict[str, Any] = {}
+        self.votes: list[bool] = []
+        self.extensions: list[bool] = []
+
+    async def live(self) -> None:
+        """Three amendments of the organ, and one of a member who finds the last supporter after 40 days."""
+        units, start = await self.office.members(MEMBERS), self.office.register.now
+        member = self.office.as_member(units[0])
+
+        async def day(number: int) -> None:
+            await self.office.at(start + timedelta(days=number, hours=1))
+            for _ in range(2):
+                await self.office.run_timer("proposals")
+                for proposal in self.made.values():
+                    if (await self.office.read(proposal))["status"] == "notice":
+                        await self.office.certify(proposal)
+
+        await day(0)
+        for article in FOR:
+            self.made[article] = await self.office.propose(draft=a_draft(article))
+        self.made["art_4"] = await self.office.propose(member, a_draft("art_4"))
+        await day(17)
+        for article, number in FOR.items():
+            for unit in units[: number - 2]:
+                await self._vote(article, unit)
+        await day(39)
+        for article, number in FOR.items():
+            for unit in units[number - 2 : number]:
+                await self._vote(article, unit)
+        for unit in units[1:3]:
+            await self.office.as_member(unit).ask("PUT", f"{path_of(self.made['art_4'])}/supports")
+        await self._extend("art_2", start + timedelta(days=55))
+        await day(52)
+        await self._vote("art_2", units[20])
+        await day(60)
+        await day(200)
+        for article, proposal in self.made.items():
+            self.results[article] = await self.office.read(proposal)
+
+    async def _vote(self, article: str, unit: str) -> None:
+        answer = await self.office.vote(self.made[article], unit)
+        self.votes.append(answer.is_success)
+
+    async def _extend(self, article: str, until: Any) -> None:
+        ballot = await self.office.read(self.made[article])
+        body = {"last_day": until.date().isoformat(), "reason": "停电"}
+        path, headers = f"{path_of(ballot)}/extension", if_match(ballot)
+        answer = await self.office.ballot_officer.ask("POST", path, body, headers=headers)
+        self.extensions.append(answer.is_success)
+
+    def outcomes(self, of: str) -> list[Any]:
+        """Everything that can end otherwise under another rule."""
+        if of == "results":
+            return [result["status"] for result in self.results.values()]
+        if of == "ballots":
+            return [self.results["art_4"]["opened_at"] is not None]
+        return self.votes if of == "votes" else self.extensions
+
+
+async def lived(postgres: TestPostgres, rule: Json | None, question: Json | None = None) -> Any:
+    """An association that has lived with ``rule``. Returns its life, and the answer to ``question`` about it."""
+    service = await migrated(postgres, amendments, AmendmentsSettings)
+    async with running(service, MemoryBus(), parts={Part.API}) as app:
+        async with app.database.begin() as work:
+            office = Office(app, service, work.now)
+        rules = [{**rule, "article": "27"}] if rule else []
+        await office.secretary.post(
+            "/v1/convention/imports", an_import(rule_changes=rules), expect=201
+        )
+        life = Life(office)
+        await life.live()
+        effect = None
+        if question:
+            latest = (await office.secretary.get("/v1/convention"))["version"]["version"]
+            proposal = await office.propose(draft={**question, "base_version": latest})
+            effect = await office.secretary.get(f"{path_of(proposal)}/effect")
+        return life, effect
+
+
+def amending(key: str, value: Json) -> Json:
+    """A proposal that changes a rule. One that the text gives changes together with its article."""
+    same = {"numerator": 1, "denominator": 10, **SHARE}
+    if key != "amendment.adoption":
+        return a_draft(changes=[], rule_changes=[{"key": key, "value": value}])
+    stated = [{"key": "amendment.initiative", "value": same}, {"key": key, "value": value}]
+    return a_draft("art_27", rule_changes=stated)
+
+
+@pytest.mark.parametrize(("key", "value", "of"), RULES, ids=lambda part: str(part)[:24])
+async def test_the_effect_of_a_rule_equals_a_replay_of_the_past(
+    postgres: TestPostgres, key: str, value: Json, of: str
+) -> None:
+    past, effect = await lived(postgres, None, amending(key, value))
+    again, _ = await lived(postgres, {"key": key, "value": value})
+    before, after = past.outcomes(of), again.outcomes(of)
+    (answer,) = (one for one in effect["rules"] if one["key"] == key)
+    changed = sum(was != now for was, now in zip(before, after, strict=True))
+    assert (answer["looked_at"], answer["changed"]) == (len(before), changed)
+    assert str(changed) in answer["sentence"]["en"]
+
+
+async def test_the_record_cannot_tell_what_a_longer_notice_would_have_done(office: Office) -> None:
+    draft = amending("ballot.notice_term", {"months": 0, "days": 30})
+    proposal = await office.propose(draft=draft)
+    (answer,) = (await office.secretary.get(f"{path_of(proposal)}/effect"))["rules"]
+    assert (answer["looked_at"], answer["changed"]) == (None, None)
+    assert answer["sentence"]["en"].startswith("The record cannot tell")
+    text_only = await office.propose()
+    assert (await office.secretary.get(f"{path_of(text_only)}/effect"))["rules"] == []

@@ -1,0 +1,195 @@
+"""Ballots: the roll, extensions, reminders and the count (Art. 27)."""
+
+from datetime import datetime
+
+import pytest
+
+from deploy.demo.caller import if_match, path_of
+from services.amendments.proposals.errors import UnknownProposalOfRoll
+from shared.contracts.membership import Ending
+from shared.db.roster_changes import start_over
+from shared.kernel.actor import Role, Scope, Subject
+from shared.kernel.ids import new_id
+from tests.integration.amendments.office import Office, a_draft
+from tests.support.suite import ISSUER, code_of
+from tests.unit.amendments.ballots import recounted
+
+ROLL_REQUESTED = "amendments.roll.requested.v1"
+
+
+async def test_cancelling_the_membership_of_an_opponent_does_not_change_the_result(
+    office: Office,
+) -> None:
+    """Two of four units agree. The unit that voted against loses its membership, but the result is still two of four."""
+    units = await office.members(4)
+    ballot = await office.open()
+    await office.votes(ballot, units[:2])
+    await office.vote(ballot, units[2], "against")
+    await office.end(units[2], Ending.CANCELLED)
+    decided = await office.count(ballot)
+    assert decided["status"] == "rejected"
+    assert decided["tally"] == {
+        "units": 4,
+        "consenting": 2,
+        "against": 1,
+        "abstaining": 0,
+        "needed": 3,
+        "reached": False,
+    }
+    assert code_of(await office.promulgate(decided)) == (409, "not_allowed_now")
+
+
+async def test_the_vote_of_a_unit_that_left_still_counts(office: Office) -> None:
+    """10 of 15 units agree, which is exactly two thirds. One of them leaves before the close."""
+    units = await office.members(15)
+    ballot = await office.open()
+    await office.votes(ballot, units[:10])
+    await office.end(units[0])
+    decided = await office.count(ballot)
+    assert (decided["status"], decided["tally"]["consenting"]) == ("adopted", 10)
+
+
+async def test_a_ballot_is_counted_without_any_other_service(office: Office) -> None:
+    """No events are delivered after the opening."""
+    units = await office.members(3)
+    ballot = await office.open()
+    (first, second, _) = await office.votes(ballot, units)
+    await office.at(ballot["closes_at"])
+    assert (await office.read(ballot))["status"] == "closed"
+    assert code_of(await office.vote(ballot, units[0], "against")) == (409, "voting_closed")
+    assert await office.run_timer("proposals") == 1
+    decided = await office.read(ballot)
+    assert decided["status"] == "adopted"
+    record = await office.public.get(f"{path_of(ballot)}/record")
+    assert recounted(record, receipts=[first, second], seal=decided["seal"]).faults == []
+    (announced,) = await office.announced("amendments.proposal.decided.v1")
+    assert (announced["seal"], announced["consenting"]) == (decided["seal"], 3)
+    assert announced["record_url"] == f"{path_of(ballot)}/record"
+
+
+async def test_only_units_that_have_been_members_since_the_opening_can_vote(office: Office) -> None:
+    early = await office.members(2)
+    ballot = await office.open()
+    (late,) = await office.members(1)
+    assert (ballot["needed"]["needed"], ballot["needed"]["of"]) == (2, 2)
+    assert code_of(await office.vote(ballot, late)) == (403, "not_on_the_roll")
+    await office.end(early[0])
+    office.register.accede(early[0])
+    office.register.appoint(early[0], Subject(ISSUER, f"rep of {early[0]}"), Scope.VOTE)
+    await office.tell()
+    assert code_of(await office.vote(ballot, early[0])) == (403, "not_on_the_roll")
+
+
+async def test_a_ballot_opens_only_when_the_roster_agrees_with_the_roll(office: Office) -> None:
+    await office.members(2)
+    proposal = await office.propose()
+    await office.at(proposal["due_at"])
+    await office.run_timer("proposals")
+    await office.run_timer("proposals")
+    assert len(await office.announced(ROLL_REQUESTED)) == 1
+    office.register.accede()
+    await office.certify(proposal)
+    assert (await office.read(proposal))["status"] == "notice"
+    await office.tell()
+    await office.run_timer("proposals")
+    opened = await office.read(proposal)
+    assert (opened["status"], opened["needed"]["of"]) == ("open", 3)
+    await office.certify(proposal)
+    assert len(await office.announced("amendments.proposal.opened.v1")) == 1
+
+
+async def test_a_roll_for_an_unknown_proposal_is_refused(office: Office) -> None:
+    with pytest.raises(UnknownProposalOfRoll):
+        await office.certify({"id": new_id("prp")})
+
+
+async def test_an_incomplete_roster_is_rebuilt_before_a_ballot_opens(office: Office) -> None:
+    """The certified roll shows that a member is missing in the roster."""
+    units = await office.members(3)
+    proposal = await office.propose()
+    await office.at(proposal["due_at"])
+    await office.run_timer("proposals")
+    await office.scalar(
+        "DELETE FROM roster_periods WHERE member_id = :unit RETURNING 1", unit=units[2]
+    )
+    await office.certify(proposal)
+    assert (await office.read(proposal))["status"] == "notice"
+    assert await office.scalar("SELECT is_rebuilt FROM roster_state")
+    await office.tell(again=True)
+    await office.certify(proposal)
+    assert (await office.read(proposal))["status"] == "open"
+
+
+async def test_supporters_and_votes_are_not_counted_while_the_roster_is_rebuilt(
+    office: Office,
+) -> None:
+    """The proposal needs 3 supporters of 30 members. While the roster has only 5 members, 2 must not be enough."""
+    units = await office.members(30)
+    ballot = await office.open()
+    proposal = await office.propose(office.as_member(units[0]), a_draft("art_6"))
+    async with office.database.begin() as work:
+        await start_over(work)
+    partial = office.register.changes[:10]
+    async with office.database.begin() as work:
+        for reaction in office.service.reactions[type(partial[0])]:
+            await reaction.handle(work, partial)
+    await office.as_member(units[1]).ask("PUT", f"{path_of(proposal)}/supports", expect=200)
+    assert (await office.read(proposal))["status"] == "gathering"
+    assert code_of(await office.vote(ballot, units[0])) == (409, "roster_not_ready")
+    await office.tell(again=True)
+    assert (await office.vote(ballot, units[0])).status_code == 200
+
+
+async def test_an_officer_who_proposed_supported_or_voted_cannot_extend_the_ballot(
+    office: Office,
+) -> None:
+    """This also applies if the officer did so with a token as a member's representative."""
+    units = await office.members(11)
+    proposal = await office.propose(office.as_member(units[0]))
+    await office.as_member(units[1]).ask("PUT", f"{path_of(proposal)}/supports", expect=200)
+    ballot = await office.open(proposal)
+    await office.vote(ballot, units[2])
+    headers = if_match(ballot)
+    path = f"{path_of(ballot)}/extension"
+    body = {"last_day": "2127-01-01", "reason": "停电"}
+    for unit, code in ((0, "proposer_extends"), (1, "proposer_extends"), (2, "voter_extends")):
+        officer = office.app.as_(f"rep of {units[unit]}", Role.BALLOT_OFFICER)
+        assert code_of(await officer.ask("POST", path, body, headers=headers)) == (403, code)
+    too_long = await office.ballot_officer.ask("POST", path, body, headers=headers)
+    assert code_of(too_long) == (422, "extension_too_long")
+    body["last_day"] = too_long.json()["latest_on"]
+    extended = await office.ballot_officer.post(path, body, headers=headers)
+    assert extended["closes_at"] > ballot["closes_at"]
+    assert [extension["reason"] for extension in extended["extensions"]] == ["停电"]
+    office.register.appoint(units[5], Subject(ISSUER, "ballot officer"), Scope.VOTE)
+    await office.tell()
+    same = office.app.as_("ballot officer", member=units[5])
+    vote = await same.ask("PUT", f"{path_of(ballot)}/vote", {"choice": "for"})
+    assert code_of(vote) == (403, "officer_votes")
+
+
+async def test_voters_get_a_confirmation_and_the_others_reminders_also_in_the_last_days(
+    office: Office,
+) -> None:
+    """Timers send both. An event for each vote would reveal how many units have voted."""
+    units = await office.members(3)
+    ballot = await office.open()
+    (receipt,) = await office.votes(ballot, units[:1])
+    assert await office.announced("amendments.proposal.votes_cast.v1") == []
+    assert await office.run_timer("confirmations") == 1
+    (cast,) = await office.announced("amendments.proposal.votes_cast.v1")
+    assert cast["voters"] == [{"member_id": receipt["unit"]}]
+    await office.at(await office.scalar("SELECT remind_at FROM proposals"))
+    await office.end(units[2])
+    assert await office.run_timer("reminders") == 1
+    assert await office.run_timer("reminders") == 0
+    (reminder,) = await office.announced("amendments.proposal.reminder_due.v1")
+    assert reminder["non_voters"] == [{"member_id": units[1]}]
+    closes_at = datetime.fromisoformat(reminder["closes_at"])
+    for days_left in (3, 0):
+        next_at = await office.scalar("SELECT remind_at FROM proposals")
+        assert (closes_at - next_at).days == days_left
+        await office.at(next_at)
+        assert await office.run_timer("reminders") == 1
+    assert await office.scalar("SELECT remind_at FROM proposals") is None
+    assert len(await office.announced("amendments.proposal.reminder_due.v1")) == 3

@@ -1,0 +1,188 @@
+"""Misprints and results from a meeting, the objections of members, and the end of imports (Art. 27)."""
+
+from datetime import date, timedelta
+from typing import Any
+
+import httpx
+
+from deploy import verify_entry
+from deploy.demo.caller import path_of
+from services.amendments.proposals.schemas.records import EntryRecordOut
+from tests.integration.amendments.office import Json, Office, a_draft
+from tests.support.convention import an_import
+
+CONVENTION = "/v1/convention"
+
+
+async def words(office: Office, id: str = "art_5") -> str:
+    provisions = (await office.public.get(CONVENTION))["provisions"]
+    return next(str(one["texts"]["zh"]) for one in provisions if one["id"] == id)
+
+
+async def today(office: Office) -> date:
+    async with office.database.begin() as work:
+        return work.today
+
+
+async def ask(office: Office, draft: Json, **count: Any) -> httpx.Response:
+    """The secretary enters a draft: with a ``count`` as the result of a meeting."""
+    path = path_of(await office.secretary.post("/v1/proposal-drafts", draft, expect=201))
+    if not count:
+        return await office.secretary.ask("POST", f"{path}/correction")
+    minutes = {
+        "held_on": str(await today(office)),
+        "against": 0,
+        "abstaining": 0,
+        "minutes": "大会",
+    }
+    return await office.secretary.ask("POST", f"{path}/minutes", minutes | count)
+
+
+async def enter(office: Office, draft: Json, **count: Any) -> Json:
+    """The same, and a second secretary agrees."""
+    asked = await ask(office, draft, **count)
+    assert asked.status_code == 202, asked.text
+    agreed = await office.second_secretary.ask("POST", f"{path_of(asked.json())}/agreement")
+    assert agreed.is_success, agreed.text
+    return dict((await office.secretary.get("/v1/proposals"))["items"][0])
+
+
+async def objects(office: Office, unit: str, proposal: Json, method: str = "PUT") -> Json:
+    answer = await office.as_member(unit).ask(method, f"{path_of(proposal)}/objection")
+    return dict(answer.json())
+
+
+async def end_term(office: Office, proposal: Json) -> Json:
+    await office.at((await office.read(proposal))["due_at"])
+    await office.run_timer("proposals")
+    return await office.read(proposal)
+
+
+async def test_a_misprint_that_a_ballot_contained_is_corrected_unless_one_member_objects(
+    office: Office,
+) -> None:
+    unit, *_ = await office.members(3)
+    assert (await office.promulgate(await office.adopt(a_draft(zh="新的条纹。")))).is_success
+    refused = await ask(office, a_draft(zh="三种新的条文。", base_version=2))
+    assert refused.json()["code"] == "misprint_in_number"
+    entered = await enter(office, a_draft(zh="新的条文。", base_version=2))
+    (told,) = await office.announced("amendments.proposal.entered.v1")
+    assert told["quoted"][0]["zh"] == {"before": "新的条纹。", "after": "新的条文。"}
+    assert (await objects(office, unit, entered))["allowed_actions"] == ["objection-retraction"]
+    assert (await objects(office, unit, entered))["without_ballot"]["objections"] == 1
+    assert (await objects(office, unit, entered, "DELETE"))["allowed_actions"] == ["objection"]
+    await office.at(entered["due_at"])
+    assert (await objects(office, unit, entered))["code"] == "objection_not_possible"
+    done = await end_term(office, entered)
+    assert (done["status"], await words(office)) == ("promulgated", "新的条文。")
+    record = (await office.public.ask("GET", f"{path_of(done)}/record")).content
+    assert verify_entry.is_entry(record)
+    assert EntryRecordOut.model_validate_json(record).entry.meeting is None
+    holds, lines = verify_entry.run(record, done["seal"])
+    assert holds
+    assert "misprint by two officers" in lines[1]
+
+    again = await enter(office, a_draft(zh="旧的条文。", base_version=3))
+    await objects(office, unit, again)
+    ballot = await office.open(again)
+    assert ballot["without_ballot"]["is_contested"]
+    assert (await office.count(ballot))["status"] == "rejected"
+    assert not verify_entry.is_entry(
+        (await office.public.ask("GET", f"{path_of(ballot)}/record")).content
+    )
+
+
+async def test_a_tenth_of_the_members_can_demand_a_ballot_on_what_a_meeting_adopted(
+    office: Office,
+) -> None:
+    first, second, *_ = await office.members(12)
+    missed = (await ask(office, a_draft(), consenting=7)).json()
+    assert (missed["code"], missed["needed"]) == ("majority_missed", 8)
+    kept, contested = [await enter(office, a_draft(id), consenting=8) for id in ("art_5", "art_6")]
+    newcomer, *_ = await office.members(12)
+    for unit, proposal in (
+        (first, kept),
+        (second, kept),
+        (first, contested),
+        (newcomer, contested),
+    ):
+        assert (await objects(office, unit, proposal))["without_ballot"]["objections_needed"] == 2
+    await office.end(second)
+    done = await end_term(office, kept)
+    assert (done["status"], done["tally"]["consenting"]) == ("promulgated", 8)
+    assert done["without_ballot"]["objections"] == 1
+    record = await office.public.get(f"{path_of(done)}/record")
+    assert EntryRecordOut.model_validate(record).model_dump(by_alias=True) == record
+    assert (await office.open(contested))["needed"]["of"] == 23
+
+
+async def test_one_member_can_stop_a_meeting_that_changes_a_term_and_always_has_two_weeks(
+    office: Office,
+) -> None:
+    await office.members(12)
+    rule = {"key": "ballot.notice_term", "value": {"days": 0}}
+    entered = await enter(office, a_draft(changes=[], rule_changes=[rule]), consenting=12)
+    assert entered["without_ballot"]["objections_needed"] == 1
+    assert (await end_term(office, entered))["status"] == "promulgated"
+    later = await enter(office, a_draft(base_version=2), consenting=12)
+    assert later["due_on"] >= str(await today(office) + timedelta(days=14))
+
+
+async def test_an_entry_never_beats_a_ballot_on_the_same_paragraph(office: Office) -> None:
+    units = await office.members(3)
+    held_on, misprint = str(await today(office)), a_draft(zh=await words(office) + "。")
+    ballot = await office.open(await office.propose(draft=a_draft(zh="表决的条文。")))
+    assert (await ask(office, misprint)).json()["code"] == "misprint_in_ballot"
+    entered = await enter(office, a_draft(zh="会议的条文。"), consenting=3)
+    waiting = await end_term(office, entered)
+    assert (waiting["status"], waiting["due_at"]) == ("notice", ballot["due_at"])
+    await office.votes(ballot, units[:2])
+    assert (await office.promulgate(await office.count(ballot))).is_success
+    assert (await office.read(entered))["status"] == "overtaken"
+    late = await ask(office, a_draft(base_version=2), consenting=3, held_on=held_on)
+    assert late.json()["code"] == "meeting_overtaken"
+
+
+async def test_old_minutes_undo_neither_a_later_meeting_nor_the_ballot_that_refused_them(
+    office: Office,
+) -> None:
+    unit, *_ = await office.members(3)
+    old: Json = {"consenting": 3, "held_on": str(await today(office))}
+    refused = await enter(office, a_draft("art_6"), **old)
+    await objects(office, unit, refused)
+    assert (await office.count(await office.open(refused)))["status"] == "rejected"
+    await end_term(office, await enter(office, a_draft(), consenting=3))
+    for id in ("art_5", "art_6"):
+        again = await ask(office, a_draft(id, "旧会议的条文。", base_version=2), **old)
+        assert again.json().get("code") == "meeting_overtaken"
+
+
+async def test_the_second_officer_agrees_only_to_the_words_that_were_shown(office: Office) -> None:
+    await office.members(1)
+    before = await words(office)
+    asked = (await ask(office, a_draft(zh=f"{before}甲"))).json()
+    assert (asked["changes"][0]["old"], asked["changes"][0]["new"]) == (before, f"{before}甲")
+    agreement = f"{path_of(asked)}/agreement"
+    assert (await office.secretary.ask("POST", agreement)).json()["code"] == "entered_by_you"
+    changed = await office.secretary.ask(
+        "PUT", f"/v1/{asked['about'][1]}", a_draft(zh=f"{before}乙")
+    )
+    assert changed.is_success
+    assert (await office.second_secretary.ask("POST", agreement)).json()["code"] == "changed_since"
+    assert not (await office.secretary.get("/v1/proposals"))["items"]
+
+
+async def test_an_interpretation_ends_imports_unless_it_sets_house_rules(office: Office) -> None:
+    said = {"provision_id": "art_19", "text": {"zh": "三十五日。"}, "reasons": {"zh": "过短。"}}
+    rule = {"key": "inspection.answer_term", "value": {"days": 35}}
+    asked = await office.secretary.ask(
+        "POST", "/v1/interpretations", {**said, "rule_changes": [rule]}
+    )
+    await office.second_secretary.ask("POST", f"{path_of(asked.json())}/agreement")
+    await office.secretary.post(f"{CONVENTION}/imports", an_import(), expect=201)
+    entries = (await office.public.get("/v1/rulebook"))["entries"]
+    assert next(one["value"]["days"] for one in entries if one["key"] == rule["key"]) == 35
+    await office.secretary.post("/v1/interpretations", said, expect=201)
+    refused = (await office.secretary.ask("POST", f"{CONVENTION}/imports", an_import())).json()
+    assert refused["code"] == "convention_in_use"
+    assert "misprint" in refused["detail"]

@@ -1,0 +1,288 @@
+"""Submitting, supporting, withdrawing and promulgating proposals (Art. 27, 29)."""
+
+import asyncio
+from datetime import date, datetime, timedelta
+
+import pytest
+
+from deploy.demo.caller import if_match, path_of
+from services.amendments.drafts.store import proposed_annexes
+from shared.kernel.actor import Role, Scope, Subject
+from shared.kernel.terms import OPENING
+from tests.integration.amendments.office import Json, Office, a_draft, an_annex
+from tests.support.suite import ISSUER, code_of
+
+ADOPTION = {"key": "amendment.adoption", "value": {"numerator": 3, "denominator": 4}}
+INITIATIVE = {"key": "amendment.initiative", "value": {"numerator": 1, "denominator": 10}}
+
+
+async def support(office: Office, unit: str, proposal: Json) -> Json:
+    """A unit supports a proposal."""
+    answer = await office.as_member(unit).ask("PUT", f"{path_of(proposal)}/supports", expect=200)
+    shown: Json = answer.json()
+    return shown
+
+
+async def test_the_ballot_is_called_when_a_tenth_of_the_members_support_it(office: Office) -> None:
+    """No officer has to call it, so the organ cannot delay a members' proposal (Art. 27)."""
+    units = await office.members(100)
+    proposal = await office.propose(office.as_member(units[0]))
+    assert (proposal["status"], proposal["needed"]["needed"]) == ("gathering", 10)
+    for unit in units[1:9]:
+        assert (await support(office, unit, proposal))["status"] == "gathering"
+    await support(office, units[1], proposal)
+    called = await support(office, units[9], proposal)
+    assert (called["status"], called["supporters"]) == ("notice", 10)
+    (announced,) = await office.announced("amendments.proposal.called.v1")
+    assert announced["proposed_by"] == "members"
+
+
+async def test_the_support_of_a_member_that_leaves_no_longer_counts(office: Office) -> None:
+    """With fewer members, fewer supporters are needed. So a change of the register can also call a ballot."""
+    units = await office.members(21)
+    proposal = await office.propose(office.as_member(units[0]))
+    await support(office, units[1], proposal)
+    await office.end(units[1])
+    assert (await office.read(proposal))["supporters"] == 1
+    called = await support(office, units[2], proposal)
+    assert (called["status"], called["needed"]["of"]) == ("notice", 20)
+    other = await office.propose(office.as_member(units[0]), a_draft("art_6"))
+    for unit in units[3:13]:
+        await office.end(unit)
+    assert (await office.read(other))["status"] == "notice"
+
+
+async def test_support_can_be_taken_back_until_the_ballot_is_called(office: Office) -> None:
+    units = await office.members(30)
+    proposal = await office.propose(office.as_member(units[0]))
+    await support(office, units[1], proposal)
+    path = f"{path_of(proposal)}/supports"
+    for status in (200, 409):
+        await office.as_member(units[1]).ask("DELETE", path, expect=status)
+    supporters = (await office.secretary.get(path))["items"]
+    assert [supporter["member_id"] for supporter in supporters] == [units[0]]
+    await asyncio.gather(*(support(office, unit, proposal) for unit in units[1:3]))
+    refused = await office.as_member(units[1]).ask("DELETE", path)
+    assert code_of(refused) == (409, "not_allowed_now")
+
+
+async def test_a_proposal_ends_when_its_last_supporter_gives_it_up(office: Office) -> None:
+    author, other, third, *_ = await office.members(30)
+    proposal = await office.propose(office.as_member(author))
+    await support(office, other, proposal)
+    path = f"{path_of(proposal)}/supports"
+    for unit, status in ((author, "gathering"), (other, "withdrawn")):
+        answer = await office.as_member(unit).ask("DELETE", path, expect=200)
+        assert answer.json()["status"] == status
+    assert code_of(await office.as_member(third).ask("PUT", path)) == (409, "not_allowed_now")
+    await office.at(proposal["due_at"])
+    await office.run_timer("proposals")
+    (ended,) = await office.announced("amendments.proposal.ended.v1")
+    assert ended["outcome"] == "withdrawn"
+
+
+async def test_a_proposal_without_enough_supporters_lapses(office: Office) -> None:
+    units = await office.members(30)
+    proposal = await office.propose(office.as_member(units[0]))
+    await office.at(proposal["due_at"])
+    assert (await office.read(proposal))["status"] == "lapsed"
+    late = await office.as_member(units[1]).ask("PUT", f"{path_of(proposal)}/supports")
+    assert code_of(late) == (409, "not_allowed_now")
+    assert await office.run_timer("proposals") == 1
+    (ended,) = await office.announced("amendments.proposal.ended.v1")
+    assert ended["outcome"] == "lapsed"
+
+
+async def test_the_organ_can_withdraw_only_its_own_proposals(office: Office) -> None:
+    units = await office.members(1)
+    own, members = await office.propose(), await office.propose(office.as_member(units[0]))
+    path = f"{path_of(members)}/withdrawal"
+    assert code_of(await office.secretary.ask("POST", path)) == (403, "not_the_organs_proposal")
+    withdrawn = await office.secretary.post(f"{path_of(own)}/withdrawal", headers=if_match(own))
+    assert withdrawn["status"] == "withdrawn"
+
+
+async def test_amendments_with_the_same_base_version_can_all_be_promulgated(office: Office) -> None:
+    """Each of them changes another article."""
+    units = await office.members(3)
+    proposals = [await office.propose(draft=a_draft(f"art_{n}")) for n in (5, 6, 7)]
+    for proposal in proposals:
+        await office.votes(await office.open(proposal), units)
+    adopted = [await office.count(proposal) for proposal in proposals]
+    answers = [await office.promulgate(proposal) for proposal in adopted]
+    assert [answer.json()["convention_version"] for answer in answers] == [2, 3, 4]
+    text = (await office.public.get("/v1/convention"))["provisions"]
+    changed = [provision["id"] for provision in text if provision["texts"]["zh"] == "新的条文。"]
+    assert changed == ["art_5", "art_6", "art_7"]
+
+
+async def test_a_promulgated_amendment_ends_other_proposals_for_the_same_article(
+    office: Office,
+) -> None:
+    """Members can see before the vote which proposals change the same article."""
+    units = await office.members(2)
+    first = await office.propose(draft=a_draft(zh="一种写法。"))
+    second = await office.propose(draft=a_draft(zh="另一种写法。"))
+    waiting = await office.propose(draft=a_draft(zh="第三种写法。"))
+    collisions = await office.as_member(units[0]).get(f"{path_of(first)}/collisions")
+    assert {item["id"] for item in collisions["items"]} == {second["id"], waiting["id"]}
+    for proposal in (first, second):
+        await office.votes(await office.open(proposal), units)
+    await office.count(first)
+    await office.count(second)
+    assert (await office.promulgate(first)).status_code == 200
+    assert (await office.read(second))["status"] == "overtaken"
+    assert code_of(await office.promulgate(second)) == (409, "not_allowed_now")
+    old = await office.secretary.ask("POST", "/v1/proposals", a_draft())
+    assert code_of(old) == (409, "base_outdated")
+
+
+async def test_two_amendments_that_insert_under_the_same_number_both_become_law(
+    office: Office,
+) -> None:
+    """The members adopted both, so none is lost. The second one gets the next number."""
+    await office.members(1)
+    drafts = [
+        a_draft(changes=[{"kind": "insert", "id": "art_5-1", "texts": {"zh": wording}}])
+        for wording in ("成员应当公开收费标准。", "成员应当保存交易记录。")
+    ]
+    ballots = [await office.propose(draft=draft) for draft in drafts]
+    for ballot in ballots:
+        await office.votes(await office.open(ballot), office.current_members())
+    for proposal in [await office.count(ballot) for ballot in ballots]:
+        promulgated = await office.promulgate(proposal)
+        assert promulgated.status_code == 200, promulgated.text
+        assert promulgated.json()["changes"] == proposal["changes"]
+    law = {
+        p["id"]: p["texts"]["zh"] for p in (await office.public.get("/v1/convention"))["provisions"]
+    }
+    assert (law["art_5-1"], law["art_5-2"]) == ("成员应当公开收费标准。", "成员应当保存交易记录。")
+
+
+async def test_another_secretary_than_the_proposer_must_promulgate(office: Office) -> None:
+    """She can choose a later first day, but none after the one on which the amendment takes effect by itself."""
+    await office.members(1)
+    adopted = await office.adopt()
+    path = f"{path_of(adopted)}/promulgation"
+    assert code_of(await office.secretary.ask("POST", path, {})) == (403, "proposer_promulgates")
+    last_day = date.fromisoformat(adopted["promulgate_by"])
+    day, far = (str(last_day + timedelta(days=days)) for days in (1, 2))
+    assert code_of(await office.promulgate(adopted, far)) == (422, "in_force_too_late")
+    promulgated = (await office.promulgate(adopted, day)).json()
+    assert promulgated["status"] == "promulgated"
+    convention = await office.public.get("/v1/convention")
+    assert (convention["version"]["version"], convention["to_come"][0]["in_force_on"]) == (1, day)
+
+
+async def test_the_secretary_is_reminded_of_a_promulgation_which_then_happens_by_itself(
+    office: Office,
+) -> None:
+    """The term for the publication of the convention applies by analogy (Art. 26)."""
+    await office.members(1)
+    adopted = await office.adopt()
+    for days in (10, 3):
+        due_at = datetime.fromisoformat(adopted["due_at"])
+        await office.at(due_at - timedelta(days=days) + OPENING)
+        assert await office.run_timer("reminders") == 1
+        assert await office.run_timer("reminders") == 0
+    assert len(await office.announced("amendments.proposal.promulgation_due.v1")) == 2
+    await office.at(adopted["due_at"])
+    assert await office.run_timer("reminders") == 0
+    assert await office.run_timer("proposals") == 1
+    assert len(await office.announced("amendments.proposal.promulgation_overdue.v1")) == 1
+    assert (await office.read(adopted))["status"] == "promulgated"
+
+
+async def test_an_adopted_proposal_still_collides_and_keeps_its_annex(
+    office: Office,
+) -> None:
+    await office.members(1)
+    draft = a_draft(changes=[*a_draft()["changes"], *an_annex()["changes"]])
+    late = await office.adopt(draft)
+    collisions = await office.secretary.get(f"{path_of(await office.propose())}/collisions")
+    assert [item["id"] for item in collisions["items"]] == [late["id"]]
+    again = await office.secretary.ask("POST", "/v1/proposals", an_annex())
+    assert code_of(again) == (409, "annex_number_taken")
+    async with office.database.begin() as work:
+        assert await proposed_annexes(work) == ["anx_1"]
+
+
+async def test_a_proposal_that_changes_an_article_must_list_its_rules(office: Office) -> None:
+    """After the promulgation, the next ballot needs the new majority (Art. 27)."""
+    units = await office.members(10)
+    alone = await office.secretary.ask("POST", "/v1/proposals", a_draft("art_27"))
+    assert (code_of(alone), alone.json()["reason"]) == (
+        (422, "changes_not_applicable"),
+        "rule not stated",
+    )
+    adopted = await office.adopt(a_draft("art_27", rule_changes=[ADOPTION, INITIATIVE]))
+    assert (await office.promulgate(adopted)).status_code == 200
+    ballot = await office.open(await office.propose(draft=a_draft("art_6", base_version=2)))
+    assert ballot["needed"]["needed"] == 8
+    await office.votes(ballot, units[:7])
+    assert (await office.count(ballot))["status"] == "rejected"
+
+
+async def test_one_member_is_enough_to_propose_an_annex(office: Office) -> None:
+    """Two proposals cannot insert an annex with the same number (Art. 29)."""
+    units = await office.members(30)
+    proposal = await office.propose(office.as_member(units[0]), an_annex())
+    assert proposal["status"] == "notice"
+    taken = await office.as_member(units[1]).ask("POST", "/v1/proposals", an_annex())
+    assert code_of(taken) == (409, "annex_number_taken")
+    second = await office.propose(office.as_member(units[1]), an_annex(2))
+    ballot = await office.open(second)
+    await office.votes(ballot, units[:20])
+    assert (await office.promulgate(await office.count(ballot))).status_code == 200
+    text = (await office.public.get("/v1/convention"))["provisions"]
+    assert (text[-1]["id"], text[-1]["label"]["zh"]) == ("anx_2", "附件二")
+
+
+async def test_a_proposal_becomes_public_when_its_ballot_is_counted(office: Office) -> None:
+    units = await office.members(3)
+    ballot = await office.open(await office.propose(office.as_member(units[0])))
+    await office.public.get(path_of(ballot), expect=404)
+    assert (await office.public.get("/v1/proposals"))["items"] == []
+    mine = await office.as_member(units[1]).get("/v1/proposals?open_to_me=true")
+    assert [item["id"] for item in mine["items"]] == [ballot["id"]]
+    await office.votes(ballot, units[1:2])
+    assert (await office.as_member(units[1]).get("/v1/proposals?open_to_me=true"))["items"] == []
+    (listed,) = (await office.as_member(units[1]).get("/v1/proposals"))["items"]
+    assert listed["own_vote"] is not None
+    assert listed["legal_name_zh"]
+    assert listed["due_on"] < listed["due_at"]
+    for unit in units[:2]:
+        office.register.appoint(unit, Subject(ISSUER, "of two members"), Scope.VOTE)
+    await office.tell()
+    of_two = office.app.as_("of two members")
+    assert [p["id"] for p in (await of_two.get("/v1/proposals"))["items"]] == [ballot["id"]]
+    assert (await of_two.get(path_of(ballot)))["allowed_actions"] == []
+    assert code_of(await of_two.ask("GET", "/v1/proposals?open_to_me=true")) == (
+        422,
+        "member_not_named",
+    )
+    await office.count(ballot)
+    shown = await office.public.get(path_of(ballot))
+    assert (shown["status"], shown["allowed_actions"]) == ("rejected", [])
+    redline = await office.public.get(f"{path_of(ballot)}/redline")
+    (changed,) = redline["provisions"]
+    assert (changed["id"], changed["label"]) == (
+        "art_5",
+        {"zh": "第五条", "en": "Article 5"},
+    )
+    for language in ("zh", "en"):
+        assert any(run["kind"] != "equal" for run in changed[language])
+
+
+@pytest.mark.parametrize("status", ["open", "notice"])
+async def test_proposals_can_be_filtered_by_their_current_status(
+    office: Office, status: str
+) -> None:
+    await office.members(1)
+    opened, called = await office.open(), None
+    called = await office.propose(draft=a_draft("art_6"))
+    listed = await office.secretary.get(f"/v1/proposals?status={status}")
+    expected = {"open": opened, "notice": called}[status]
+    assert [item["id"] for item in listed["items"]] == [expected["id"]]
+    officer = office.app.as_("another officer", Role.BALLOT_OFFICER)
+    assert (await officer.get(path_of(opened)))["allowed_actions"] == ["extension"]

@@ -1,0 +1,55 @@
+"""Units vote, leave and return in random order. In the result, each unit counts once, with its last vote (Art. 27)."""
+
+from collections import Counter
+from random import Random
+
+import pytest
+
+from deploy.demo.caller import path_of
+from shared.kernel.actor import Scope, Subject
+from tests.integration.amendments.office import Office
+from tests.support.suite import ISSUER
+from tests.unit.amendments.ballots import recounted
+
+UNITS = 9
+EXPECTED = {"member": 200, "left": 404, "back": 403}
+
+
+@pytest.mark.parametrize("steps", [100, pytest.param(5_000, marks=pytest.mark.soak)])
+async def test_each_unit_on_the_roll_counts_once_with_its_last_vote(
+    office: Office, steps: int
+) -> None:
+    draw = Random(steps)
+    units = await office.members(UNITS)
+    ballot = await office.open()
+    states = dict.fromkeys(units, "member")
+    last: dict[str, str] = {}
+    receipts = []
+    for _ in range(steps):
+        unit, action = draw.choice(units), draw.choice(["vote"] * 6 + ["leave", "return"])
+        if action == "vote":
+            choice = draw.choice(["for", "against", "abstain"])
+            answer = await office.vote(ballot, unit, choice)
+            assert answer.status_code == EXPECTED[states[unit]], answer.text
+            if answer.is_success:
+                last[unit] = choice
+                receipts.append(answer.json())
+        elif action == "leave" and states[unit] != "left":
+            await office.end(unit)
+            states[unit] = "left"
+        elif action == "return" and states[unit] == "left":
+            office.register.accede(unit)
+            office.register.appoint(unit, Subject(ISSUER, f"rep of {unit}"), Scope.VOTE)
+            await office.tell()
+            states[unit] = "back"
+    decided = await office.count(ballot)
+    votes, tally = Counter(last.values()), decided["tally"]
+    assert (tally["units"], tally["consenting"], tally["against"], tally["abstaining"]) == (
+        UNITS,
+        votes["for"],
+        votes["against"],
+        votes["abstain"],
+    )
+    assert decided["status"] == ("adopted" if votes["for"] >= 6 else "rejected")
+    record = await office.public.get(f"{path_of(ballot)}/record")
+    assert recounted(record, receipts=receipts, seal=decided["seal"]).faults == []

@@ -1,0 +1,104 @@
+"""What the parties to a dispute can say, and who can move the last day (Art. 21)."""
+
+from datetime import date, timedelta
+from typing import Any
+
+import pytest
+
+from deploy.demo.association import NO_CONFLICT
+from deploy.demo.caller import Caller
+from shared.kernel.actor import Role
+from tests.support.case_office import CaseOffice
+
+A, B = range(2)
+SAID = {"text": "说明。"}
+
+
+class Dispute:
+    """A dispute between the units A and B."""
+
+    def __init__(self, office: CaseOffice, path: str) -> None:
+        self.office = office
+        self.path = path
+        self.a, self.b = office.unit(A), office.unit(B)
+
+    async def do(self, caller: Caller, action: str, body: Any = None, expect: int = 200) -> Any:
+        return await caller.post(f"{self.path}/{action}", body, expect=expect)
+
+    async def due_on(self) -> date:
+        """The last day, as B sees it."""
+        (running,) = (
+            deadline["due_on"]
+            for deadline in (await self.b.get(self.path))["deadlines"]
+            if deadline["status"] == "running"
+        )
+        return date.fromisoformat(running)
+
+    async def extension(self, days: int, rule: str = "answer") -> dict[str, str]:
+        """The request to move the last day by ``days``."""
+        until = await self.due_on() + timedelta(days=days)
+        return {**SAID, "deadline": f"dispute.{rule}_term", "until": until.isoformat()}
+
+
+@pytest.fixture
+async def dispute(office: CaseOffice) -> Dispute:
+    filed = {"parties": [office.units[B]], "text": "未经许可使用数据。"}
+    opened = await office.unit(A).post("/v1/disputes", filed, expect=201)
+    return Dispute(office, f"/v1/disputes/{opened['id']}")
+
+
+async def test_a_long_title_ends_with_a_whole_word(dispute: Dispute) -> None:
+    body = {"parties": [dispute.office.units[B]], "text": "The " + "infringement " * 9}
+    filed = await dispute.a.post("/v1/disputes", body, expect=201)
+    assert filed["title"] == f"The{' infringement' * 7}…"
+
+
+async def test_a_party_answers_with_a_document_and_refuses_what_it_does_not_want(
+    dispute: Dispute,
+) -> None:
+    """B answers the claim, refuses the offer and the mediation, and changes its mind about the mediation."""
+    a, b = dispute.a, dispute.b
+    document = await b.post("/v1/documents", content=b"%PDF-1.7 contract", expect=201)
+    shown = [{"id": document["id"], "title": "合同"}]
+    await dispute.do(b, "response", {"text": "已有合同。", "documents": shown})
+    entry = (await a.get(f"{dispute.path}/docket"))["items"][-1]
+    assert (entry["text"], entry["documents"][0]["title"]) == ("已有合同。", "合同")
+    assert (await a.ask("GET", f"/v1/documents/{document['id']}")).content == b"%PDF-1.7 contract"
+
+    offer = {"offer": (await dispute.do(a, "offer", SAID))["version"]}
+    await dispute.do(b, "offer-refusal", {**offer, "text": "金额过高。"})
+    for action in ("acceptance", "offer-refusal"):
+        refused = await dispute.do(b, action, offer, expect=409)
+        assert refused["code"] == "offer_not_open"
+
+    await dispute.do(a, "mediation-consent")
+    await dispute.do(b, "mediation-refusal")
+    assert (await dispute.do(a, "mediation-refusal"))["status"] == "consultation"
+    assert (await dispute.do(b, "mediation-consent"))["status"] == "consultation"
+    assert (await dispute.do(a, "mediation-consent"))["status"] == "mediation"
+
+
+async def test_one_party_alone_cannot_move_the_last_day(dispute: Dispute) -> None:
+    """An extension needs all parties, and a term begins again only when somebody else takes a step."""
+    first = await dispute.due_on()
+    await dispute.do(dispute.a, "extension", await dispute.extension(40))
+    await dispute.office.days(3)
+    await dispute.do(dispute.a, "offer", SAID)
+    assert await dispute.due_on() == first
+    await dispute.do(dispute.b, "response", SAID)
+    assert await dispute.due_on() == first + timedelta(days=3)
+    await dispute.do(dispute.b, "extension", await dispute.extension(20))
+    assert await dispute.due_on() == first + timedelta(days=23)
+
+
+async def test_a_mediator_extends_the_term_within_the_longest_total(dispute: Dispute) -> None:
+    for party in (dispute.a, dispute.b):
+        await dispute.do(party, "mediation-consent")
+    mediator = dispute.office.app.as_("mediator", Role.MEDIATOR)
+    await dispute.do(mediator, "assignment", NO_CONFLICT)
+    due_on = await dispute.due_on()
+    asked = await dispute.extension(91, "mediation")
+    refused = await dispute.do(mediator, "extension", asked, expect=422)
+    assert (refused["code"], refused["rule"]) == ("too_much_time", "dispute.extension_term")
+    await dispute.do(mediator, "extension", {**asked, "until": refused["latest_on"]})
+    assert await dispute.due_on() == due_on + timedelta(days=90)

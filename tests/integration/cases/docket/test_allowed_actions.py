@@ -1,0 +1,180 @@
+"""A matter offers the acts that make sense now, and its page begins with the next one."""
+
+import re
+from datetime import date, timedelta
+from typing import Any
+
+from deploy.demo.association import CONDUCT, NO_CONFLICT
+from deploy.demo.caller import Caller
+from shared.kernel.actor import Role
+from shared.kernel.ids import short_id
+from tests.support.a_case import DECISION, FINDINGS, HEARD, LATEST, SAID, C, Case
+from tests.support.case_office import CaseOffice
+from tests.support.case_pages import CasePages
+
+A, B = 0, 1
+ALWAYS = {"note", "session", "joining", "discontinuance", "extension", "service"}
+
+
+async def steps(caller: Caller, path: str) -> tuple[str | None, set[str]]:
+    matter = await caller.get(path)
+    return matter["next_action"], set(matter["allowed_actions"])
+
+
+async def test_a_case_offers_each_act_only_while_it_has_an_object(office: CaseOffice) -> None:
+    case = await Case.opened(office)
+
+    async def of_officer(number: int) -> tuple[str | None, set[str]]:
+        next_action, allowed = await steps(office.officer(number), case.path)
+        return next_action, allowed - ALWAYS
+
+    assert await of_officer(1) == ("assignment", {"assignment"})
+    await case.take(1, "investigator")
+    assert await of_officer(1) == ("service", set())
+    assert await of_officer(2) == (None, {"assignment"})
+    await case.as_officer(1, "service")
+    assert await of_officer(1) == (None, set())  # the respondent has time
+    asks = ("response", {"response", "challenge", "extension-request"})
+    assert await steps(case.unit, case.path) == asks
+
+    until = date.fromisoformat((await case.term("response"))[0]) + timedelta(days=5)
+    term = {**SAID, "deadline": "violation.response_term"}
+    await case.do(case.unit, "extension-request", {**term, "until": str(until)})
+    assert await of_officer(1) == (None, {"extension-refusal"})
+    await case.as_officer(1, "extension-refusal", term)
+    assert await of_officer(1) == (None, set())
+
+    about = {**SAID, "capacity": "investigator"}
+    await case.do(case.unit, "challenge", about)
+    assert await of_officer(3) == ("assignment", {"assignment", "rejection"})
+    await case.take(3, "investigator")
+    assert await of_officer(3) == ("confirmation", {"confirmation", "rejection"})
+    await case.as_officer(3, "confirmation")
+    await case.as_officer(3, "rejection", about)
+    await case.do(case.unit, "response", HEARD)
+    assert await steps(case.unit, case.path) == (None, {"response"})
+    assert await of_officer(3) == ("findings", {"findings"})
+
+    await case.as_officer(3, "findings", FINDINGS)
+    assert (await of_officer(5))[0] is None  # who opened it cannot decide it
+    assert (await of_officer(2))[0] == "assignment"
+    await case.take(2, "decider")
+    assert await of_officer(2) == (None, {"returning"})
+    await case.do(case.unit, "response", HEARD)
+    assert await of_officer(2) == ("decision", {"returning", "decision"})
+    await case.as_officer(2, "decision", DECISION)
+    assert await of_officer(2) == ("publication", {"publication", "reopening"})
+
+
+async def test_a_dispute_offers_to_answer_only_what_was_proposed(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    filed = {"parties": [office.units[B], office.units[C]], "text": "抓取数据"}
+    id = (await office.unit(A).post("/v1/disputes", filed, expect=201))["id"]
+    path, usual = f"/v1/disputes/{id}", {"response", "offer", "extension", "withdrawal"}
+
+    async def of_unit(place: int) -> tuple[str | None, set[str]]:
+        next_action, allowed = await steps(office.unit(place), path)
+        return next_action, allowed - usual - {"mediation-consent"}
+
+    assert [await of_unit(A), await of_unit(B)] == [(None, set()), ("response", set())]
+    await office.unit(A).post(f"{path}/offer", {"text": "赔偿一万元"})
+    assert await of_unit(A) == (None, set())
+    assert await of_unit(B) == ("acceptance", {"acceptance", "offer-refusal"})
+    form = await pages.open(B, f"{path}?do=acceptance")
+    assert '<label for="offer2"><span class="text">赔偿一万元</span></label>' in form
+    await office.unit(B).post(f"{path}/acceptance", {"offer": 2})
+    assert await of_unit(B) == (None, {"offer-refusal"})
+    assert "<q>赔偿一万元</q>" in await pages.open(C, path)
+    await office.unit(C).post(f"{path}/offer-refusal", {"offer": 2})
+    await office.unit(A).post(f"{path}/mediation-consent")
+    assert await of_unit(B) == ("mediation-consent", {"mediation-refusal"})
+    await office.unit(B).post(f"{path}/mediation-refusal")
+    assert await of_unit(B) == (None, set())
+    for place in (B, C):
+        await office.unit(place).post(f"{path}/mediation-consent")
+    assert "challenge" not in (await of_unit(B))[1]
+    mediator = office.app.as_("a mediator", Role.MEDIATOR)
+    await mediator.post(f"{path}/assignment", NO_CONFLICT)
+    assert "challenge" in (await of_unit(B))[1]
+    await office.unit(B).post(f"{path}/challenge")
+    assert await steps(mediator, path) == (None, set())
+
+    page = await pages.open(B, path)
+    assert "<h1>抓取数据</h1>" in page
+    assert f"<title>抓取数据 · {short_id(id)} · " in page
+    assert f">抓取数据 {short_id(id)}</a>" in await pages.open(B, "/v1/disputes")
+
+
+async def test_a_party_keeps_its_turn_until_it_has_done_what_the_dispute_waits_for(
+    office: CaseOffice,
+) -> None:
+    filed = {"parties": [office.units[B], office.units[C]], "text": "抓取数据"}
+    path = f"/v1/disputes/{(await office.unit(A).post('/v1/disputes', filed, expect=201))['id']}"
+
+    async def turn(place: int) -> tuple[str | None, str | None]:
+        (due,) = (await office.unit(place).get("/v1/cases-agenda"))["items"]
+        return (await steps(office.unit(place), path))[0], due["waits_for"]
+
+    (term,) = (await office.unit(B).get(path))["deadlines"]
+    until = date.fromisoformat(term["due_on"]) + timedelta(days=5)
+    later = {**SAID, "deadline": term["rule"], "until": str(until)}
+    await office.unit(B).post(f"{path}/extension", later)
+    assert [await turn(A), await turn(B)] == [(None, "other_party"), ("response", None)]
+
+    offer = {"offer": (await office.unit(A).post(f"{path}/offer", SAID))["version"]}
+    await office.unit(B).post(f"{path}/acceptance", offer)
+    assert await turn(B) == (None, "other_party")
+    await office.unit(C).post(f"{path}/withdrawal", SAID, headers=LATEST)
+    assert await turn(B) == ("acceptance", None)
+    assert (await office.unit(B).post(f"{path}/acceptance", offer))["status"] == "settled"
+
+
+async def test_who_served_a_joined_case_is_not_asked_to_decide(office: CaseOffice) -> None:
+    joined, case = await Case.opened(office), await Case.opened(office)
+    await joined.take(3, "investigator")
+    await joined.as_officer(3, "service")
+    await case.take(1, "investigator")
+    await case.as_officer(1, "service")
+    await joined.as_officer(3, "joining", {**SAID, "case_id": case.id})
+    await case.do(case.unit, "response", HEARD)
+    await case.as_officer(1, "findings", FINDINGS)
+    assert [(await steps(office.officer(n), case.path))[0] for n in (2, 3)] == ["assignment", None]
+
+
+async def test_a_second_refusal_leaves_no_objection_and_no_term_for_one(office: CaseOffice) -> None:
+    conduct = {**CONDUCT, "citation": "第十三条"}
+    told = {**SAID, "respondent": office.units[C], "allegations": [conduct]}
+    path = f"/v1/reports/{(await office.unit(A).post('/v1/reports', told, expect=201))['id']}"
+    await office.officer(1).post(f"{path}/question", SAID)
+    assert (await steps(office.unit(A), path))[0] == "response"
+    await office.officer(1).post(f"{path}/refusal", SAID, headers=LATEST)
+    assert await steps(office.unit(A), path) == (None, {"objection"})
+    await office.unit(A).post(f"{path}/objection", SAID)
+    await office.officer(2).post(f"{path}/refusal", SAID, headers=LATEST)
+    report = await office.unit(A).get(path)
+    assert report["allowed_actions"] == []
+    assert "running" not in [term["status"] for term in report["deadlines"]]
+
+
+async def test_the_page_of_a_case_has_one_main_button_and_folds_rare_acts(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    case = await Case.opened(office)
+    await case.take(1, "investigator")
+
+    async def buttons(who: Any) -> tuple[list[str], ...]:
+        shown, _, folded = (await pages.open(who, case.path)).partition('<details class="more">')
+        places = ((" main", shown), ("", shown), ("", folded))
+        return tuple(re.findall(rf'"button{c}" href="\?do=([\w-]+)"', html) for c, html in places)
+
+    investigator = ("officer 1", Role.CASE_OFFICER)
+    rare = ["discontinuance", "extension"]
+    assert await buttons(investigator) == (["service"], ["session", "note"], rare)
+    await Case.opened(office)
+    assert "joining" in (await buttons(investigator))[2]
+    await case.as_officer(1, "service", {"text": "请说明数据来源。"})
+    assert await buttons(C) == (["response"], ["extension-request"], ["challenge"])
+    page, (last_day, _) = await pages.open(C, case.path), await case.term("response")
+    asked = ("请说明数据来源。", last_day, "button main", "Participants")
+    assert sorted(asked, key=page.index) == list(asked)

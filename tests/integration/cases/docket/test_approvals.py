@@ -1,0 +1,114 @@
+"""What cannot be taken back needs two officers: words for all members that nobody decided, and the erasure of evidence."""
+
+from typing import Any
+
+from services.cases.results.domain import NOT_AGREED
+from shared.kernel.actor import Role
+from tests.support.a_case import HEARD, SAID, C, Case
+from tests.support.case_office import CaseOffice
+from tests.support.case_pages import CasePages
+
+HARSH, MILD = {"text": {"zh": "情节特别严重。"}}, {"text": {"zh": "已整改。", "en": "Mended."}}
+REASONS = {"text": {"zh": SAID["text"]}}
+LEFT_OUT = [{"what": "更多劣迹", "why": "另案处理"}]
+
+
+async def result_of(office: CaseOffice) -> Any:
+    (result,) = await office.officer(6).pages("/v1/case-results")
+    return result
+
+
+async def shown(office: CaseOffice) -> tuple[str, int]:
+    result = await result_of(office)
+    return result["text_zh"], result["edition"]
+
+
+async def test_members_read_the_words_of_the_decider_or_of_two_officers(office: CaseOffice) -> None:
+    case = await Case.opened(office)
+    await case.decide(None)
+    published = await case.as_officer(1, "publication", {**HARSH, "redactions": LEFT_OUT})
+    assert (published["status"], published["words_wait"]) == ("published", True)
+    assert await shown(office) == (NOT_AGREED.text.zh, 1)
+    assert (await result_of(office))["redactions"] == []
+    assert not (await case.as_officer(4, "addendum", HARSH))["words_wait"]
+    await case.as_officer(5, "addendum", HARSH)  # a third one agrees, too
+    assert await shown(office) == (HARSH["text"]["zh"], 2)
+    assert (await result_of(office))["redactions"] == LEFT_OUT
+
+    await case.as_officer(2, "addendum", MILD)
+    for _ in range(2):  # neither an earlier agreement nor her own counts
+        assert (await case.as_officer(1, "addendum", HARSH))["words_wait"]
+    assert not (await case.as_officer(1, "addendum", MILD))["words_wait"]
+    assert await shown(office) == (MILD["text"]["zh"], 3)
+    await case.as_officer(1, "addendum", {**REASONS, "summary": HARSH["text"]})
+    assert await shown(office) == (MILD["text"]["zh"], 3)
+    await case.as_officer(1, "addendum", REASONS)
+    assert await shown(office) == (SAID["text"], 4)
+
+
+async def test_words_for_an_earlier_ruling_do_not_count(office: CaseOffice) -> None:
+    case = await Case.opened(office)
+    await case.decide("circular")
+    await case.as_officer(2, "publication", HARSH)
+    await case.do(case.unit, "reconsideration-request", HEARD)
+    await case.take(3, "reviewer")
+    await case.as_officer(3, "reconsideration", {**SAID, "outcome": "annulled"})
+    await case.as_officer(1, "publication", HARSH)
+    assert await shown(office) == (NOT_AGREED.text.zh, 2)
+
+
+async def test_the_forms_begin_with_the_words_to_stand_by(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    case, officer = await Case.opened(office), ("officer 4", Role.CASE_OFFICER)
+    await case.decide("circular")
+    assert f">{SAID['text']}</textarea>" in await pages.open(officer, f"{case.path}?do=publication")
+    await case.as_officer(1, "publication", {**MILD, "redactions": LEFT_OUT})
+    assert "wait for a second officer" in await pages.open(officer, case.path)
+    form = await pages.open(officer, f"{case.path}?do=addendum")
+    assert ">Mended.</textarea>" in form
+    assert LEFT_OUT[0]["what"] in form
+
+
+async def test_two_officers_erase_evidence_and_the_respondent_hears_why(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    case = await Case.opened(office)
+    await case.serve()
+    evidence = await case.unit.post("/v1/documents", content=b"%PDF-1.7 proof", expect=201)
+    await case.do(
+        case.unit, "response", {**HEARD, "documents": [{"id": evidence["id"], "title": "证据"}]}
+    )
+    path = f"/v1/documents/{evidence['id']}"
+
+    async def erase(officer: int, reason: str = "含第三人信息。") -> Any:
+        return await office.officer(officer).post(f"{path}/erasure", {"reason": reason})
+
+    for _ in range(2):
+        asked = await erase(4)
+        assert (asked["erased_at"], bool(asked["erasure_waits_until"])) == (None, True)
+    await office.days(7)
+    assert (await erase(3))["erased_at"] is None  # the first request has ended
+    assert (await case.unit.ask("GET", path)).content == b"%PDF-1.7 proof"
+    assert await office.announced("cases.matter.exhibit_erased.v1") == []
+
+    erased = await erase(4)
+    assert erased["erased_at"]
+    assert await erase(5, "另一理由。") == erased
+    await case.unit.get(path, expect=409)
+    (told,) = await office.announced("cases.matter.exhibit_erased.v1")
+    assert (told["matter_id"], told["recipients"]) == (case.id, [{"member_id": office.units[C]}])
+    assert ": 含第三人信息。)" in await pages.open(C, case.path)
+
+
+async def test_an_erasure_does_not_give_a_hidden_entry_away(office: CaseOffice) -> None:
+    case = await Case.opened(office)
+    await case.serve()
+    own = await office.officer(1).post("/v1/documents", content=b"1", expect=201)
+    await case.as_officer(1, "note", {**SAID, "documents": [{"id": own["id"], "title": "公函"}]})
+    for officer in (1, 2):
+        found = await office.officer(officer).post(
+            f"/v1/documents/{own['id']}/erasure", {"reason": "误传。"}
+        )
+    assert found["erased_at"]
+    assert await office.announced("cases.matter.exhibit_erased.v1") == []

@@ -1,0 +1,164 @@
+"""The pages of matters show people what they need to act."""
+
+from datetime import date, timedelta
+from typing import Any
+
+from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT
+from services.cases.docket.domain.document import MOST_BYTES
+from shared.kernel.actor import Role
+from shared.kernel.ids import short_id
+from tests.support.a_case import FINDINGS, HEARD, LATEST, SAID, C, Case
+from tests.support.case_office import CaseOffice
+from tests.support.case_pages import CasePages
+
+A, B = 0, 1
+LATER = "UPDATE test_clock SET advance = advance + interval '%d days'"
+AUTHORITY, OFFICER = ("authority", Role.AUTHORITY), ("officer 4", Role.CASE_OFFICER)
+
+
+def a_report(office: CaseOffice) -> dict[str, Any]:
+    conduct = {**CONDUCT, "citation": "第十三条"}
+    return {"respondent": office.units[C], "text": TEXT, "allegations": [conduct]}
+
+
+async def test_the_authority_passes_on_a_complaint_and_reads_the_answer(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    await office.unit(A).post("/v1/reports", a_report(office), expect=201)
+    authority = office.app.as_(*AUTHORITY)
+    filed = await authority.post("/v1/reports", a_report(office), expect=201)
+    path = f"/v1/reports/{filed['id']}"
+    await office.officer().post(f"{path}/refusal", {"text": "已另行处理。"}, headers=LATEST)
+    page = await pages.open(AUTHORITY, path)
+    assert "已另行处理。" in page
+    assert '"/en/inbox"' not in page  # she has none
+    assert '"/en/inbox"' in await pages.open(OFFICER, path)
+    assert [report["id"] for report in await authority.pages("/v1/reports")] == [filed["id"]]
+    assert (await authority.post(f"{path}/objection", SAID))["status"] == "contested"
+    await office.app.as_("a colleague", Role.AUTHORITY).get(path, expect=404)
+
+
+async def test_a_report_shows_the_cases_that_it_can_join(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    heard, ended, foreign = [await Case.opened(office, unit) for unit in (C, C, B)]
+    await heard.serve()
+    await heard.do(heard.unit, "response", HEARD)
+    await heard.as_officer(1, "findings", FINDINGS)
+    await ended.as_officer(2, "discontinuance")
+    filed = await office.unit(A).post("/v1/reports", a_report(office), expect=201)
+    path, cases = f"/v1/reports/{filed['id']}", (heard, ended, foreign)
+
+    async def shown(who: Any, path: str) -> list[bool]:
+        page = await pages.open(who, path)
+        return [case.id in page for case in cases]
+
+    assert await shown(OFFICER, path) == [True, True, False]
+    assert await shown(OFFICER, f"{path}?do=joining") == [True, False, False]
+    assert await shown(A, path) == [False, False, False]
+    second = await Case.opened(office)
+    assert await shown(OFFICER, f"{second.path}?do=joining") == [True, False, False]
+    dead_end = {**SAID, "case_id": ended.id}
+    await office.officer().post(f"{path}/joining", dead_end, expect=422, headers=LATEST)
+
+
+async def test_a_scan_that_is_too_large_is_named_and_the_rest_is_kept(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    case = await Case.opened(office)
+    await case.serve()
+    path = f"{case.path}?do=response"
+    assert f"At most {MOST_BYTES // 2**20} MB for each file" in await pages.open(C, path)
+    form = {"act": f"POST violation-cases/{case.id}/response", "text": "我方否认。"}
+    files = [("documents", ("scan.pdf", bytes(MOST_BYTES + 1))), ("documents", ("log.txt", b"1"))]
+    page = (await pages.ask(C, "POST", path, data=form, files=files)).text
+    assert "scan.pdf is too large" in page
+    assert "checked> log.txt" in page
+    assert ">我方否认。</textarea>" in page
+
+
+async def test_more_time_is_offered_once_in_each_term(office: CaseOffice, pages: CasePages) -> None:
+    case = await Case.opened(office)
+
+    async def is_offered() -> bool:
+        return "do=extension-request" in await pages.open(C, case.path)
+
+    await case.serve()
+    assert await is_offered()
+    until = date.fromisoformat((await case.term("response"))[0]) + timedelta(days=5)
+    asked = {**SAID, "deadline": "violation.response_term", "until": str(until)}
+    await case.do(case.unit, "extension-request", asked)
+    assert not await is_offered()
+    refused = await case.do(case.unit, "extension-request", asked, expect=409)
+    assert "once in each of its terms" in refused["detail"]
+    await case.do(case.unit, "response", HEARD)
+    await case.as_officer(1, "findings", FINDINGS)
+    assert await is_offered()
+
+
+async def test_a_mediator_reads_the_claim_and_tells_disputes_apart(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    """The second claim is stored as by the first releases. Nobody takes on the third."""
+    who, claims, ids = ("a mediator", Role.MEDIATOR), ["抓取数据", "拖欠费用", "屏蔽链接"], []
+    for claim in claims:
+        filed = {"parties": [office.units[B]], "text": claim}
+        ids.append((await office.unit(A).post("/v1/disputes", filed, expect=201))["id"])
+        for place in (A, B):
+            await office.unit(place).post(f"/v1/disputes/{ids[-1]}/mediation-consent")
+    await office.execute("UPDATE docket_entries SET visible_to = '{party}' WHERE text = '拖欠费用'")
+    for id in ids[:2]:
+        await office.app.as_(*who).post(f"/v1/disputes/{id}/assignment", NO_CONFLICT)
+    for id, claim, is_taken in zip(ids, claims, (True, True, False), strict=True):
+        for path in (f"/v1/disputes/{id}", "/v1/disputes", "/v1/agenda"):
+            page = await pages.open(who, path)
+            assert (claim in page, short_id(id) in page) == (is_taken, True)
+        assert claim in await pages.open(B, "/v1/disputes")
+
+
+async def test_an_empty_form_marks_the_field_that_is_missing(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    case = await Case.opened(office)
+    await case.take(1, "investigator")
+    investigator = ("officer 1", Role.CASE_OFFICER)
+    form = {"act": f"POST violation-cases/{case.id}/service", "text": " "}
+    page = await pages.ask(investigator, "POST", f"{case.path}?do=service", data=form)
+    assert page.status_code == 422
+    assert '<a href="#text">Text: This is required</a>' in page.text
+    assert page.text.count('class="mistake"') == 1
+
+
+async def test_a_remedy_is_offered_until_the_end_of_its_last_day(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    """Also if the timer has not run since then."""
+    case = await Case.opened(office)
+    await case.decide("circular")
+    await case.publish()
+    filed = await office.unit(A).post("/v1/reports", a_report(office), expect=201)
+    report = f"/v1/reports/{filed['id']}"
+    await office.officer().post(f"{report}/refusal", SAID, headers=LATEST)
+    remedies = []
+    for unit, path, action in ((C, case.path, "reconsideration-request"), (A, report, "objection")):
+        terms = (await office.unit(unit).get(path))["deadlines"]
+        (last,) = (term["due_on"] for term in terms if term["status"] == "running")
+        remedies.append((date.fromisoformat(last), unit, path, action))
+    for last, unit, path, action in sorted(remedies):
+        async with office.database.begin() as work:
+            left = last - work.today
+        await office.execute(LATER % left.days)
+        assert f'"?do={action}"' in await pages.open(unit, path)
+        await office.execute(LATER % 1)
+        assert f'"?do={action}"' not in await pages.open(unit, path)
+        late = await office.unit(unit).post(f"{path}/{action}", SAID, expect=409, headers=LATEST)
+        assert late["code"] == "term_over"
+
+
+async def test_reconsideration_is_not_offered_without_a_decision(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    case = await Case.opened(office)
+    await case.serve()
+    await case.as_officer(2, "discontinuance")
+    assert "?do=reconsideration-request" not in await pages.open(C, case.path)

@@ -1,0 +1,63 @@
+"""Uploads of large documents: memory use, and uploads that break off."""
+
+import asyncio
+import hashlib
+import os
+from collections.abc import AsyncIterator
+
+import httpx
+import pytest
+from sqlalchemy import text
+
+from deploy.demo.caller import Caller
+from deploy.issuer import DevelopmentIssuer
+from shared.db.work import Database
+from shared.service import Service
+from tests.support.postgres import ZONE
+from tests.support.suite import ISSUER
+from tests.support.topologies import ServiceProcess, served_keys
+
+SIZE, UPLOADS, AT_ONCE = 20 * 1024**2, 8, 4
+MOST_GROWTH = 20 * 1024**2
+
+
+@pytest.mark.timeout(300)
+async def test_large_uploads_need_little_memory_and_broken_ones_store_nothing(
+    service: Service,
+) -> None:
+    issuer = DevelopmentIssuer(None, issuer=ISSUER, environment="development")
+    content = os.urandom(SIZE)
+    async with (
+        served_keys(issuer) as jwks_url,
+        ServiceProcess(service, jwks_url, "amqp://unused.invalid", "--parts=api") as process,
+        httpx.AsyncClient(base_url=f"http://127.0.0.1:{process.port}", timeout=120) as http,
+    ):
+        person = Caller(http, issuer.token(sub="person"))
+        await person.post("/v1/documents", content=content[:1024], expect=201)
+        before, waiting = process.peak_memory, iter(range(UPLOADS))
+
+        async def upload() -> None:
+            for _ in waiting:
+                document = await person.post("/v1/documents", content=content, expect=201)
+                assert document["sha256"] == hashlib.sha256(content).hexdigest()
+
+        await asyncio.gather(*(upload() for _ in range(AT_ONCE)))
+        assert process.peak_memory - before < MOST_GROWTH
+
+        stored = await _documents(service)
+        with pytest.raises(httpx.RemoteProtocolError):
+            await person.post("/v1/documents", content=_broken_off(content))
+        assert await _documents(service) == stored
+
+
+async def _broken_off(content: bytes) -> AsyncIterator[bytes]:
+    yield content[:100_000]
+    raise httpx.RemoteProtocolError("the client disconnected")
+
+
+async def _documents(service: Service) -> int:
+    database = Database(service.settings.database_url.get_secret_value(), zone=ZONE)
+    async with database.begin() as work:
+        count: int = await work.value(text("SELECT count(*) FROM documents"))
+    await database.close()
+    return count

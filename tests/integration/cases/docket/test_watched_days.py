@@ -1,0 +1,224 @@
+"""A line of a docket that begins with a day stays in sight until somebody says that it is done."""
+
+from datetime import date, timedelta
+from typing import Any
+
+from deploy.demo.association import NO_CONFLICT, TEXT
+from deploy.demo.caller import Caller
+from services.cases.docket.domain.watched_days import Line
+from services.cases.docket.store.watched_days import watch_lines
+from services.cases.docket.usecases.watched_days import move_days
+from services.cases.overview.usecases import replace_by_successor
+from services.portal.duties import in_order, of_unit
+from shared.kernel.actor import Role
+from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
+from shared.kernel.terms import Term
+from tests.integration.cases.overview.test_agenda import calendar_of
+from tests.integration.cases.overview.test_morning_reminders import a_report, told
+from tests.support.a_case import SAID, Case
+from tests.support.case_office import CaseOffice
+from tests.support.case_pages import CasePages
+from tests.support.staff import enter_officer
+
+A, B, C, D = range(4)
+
+
+async def day_in(office: CaseOffice, days: int) -> date:
+    async with office.database.begin() as work:
+        return work.today + timedelta(days=days)
+
+
+async def lines(caller: Caller, query: str = "mine=true&overdue=true") -> list[str]:
+    """The last words of the lines in an agenda."""
+    items = (await caller.get(f"/v1/cases-agenda?{query}"))["items"]
+    return [due["title_zh"].split()[-1] for due in items if due["rule"] == "watched_day"]
+
+
+async def dispute(office: CaseOffice, *others: int, **more: Any) -> str:
+    filed = {"parties": [office.units[place] for place in others], "text": TEXT, **more}
+    return f"/v1/disputes/{(await office.unit(A).post('/v1/disputes', filed, expect=201))['id']}"
+
+
+async def settled(office: CaseOffice, *others: int) -> str:
+    """B promises A two things, in 10 and in 20 days. The lines are ``4.1`` and ``4.2``."""
+    path = await dispute(office, B, *others)
+    terms = f"保密。\r\n1. {await day_in(office, 10)} pays\r\n2. {await day_in(office, 20)} stops"
+    await office.unit(B).post(f"{path}/offer", {"text": terms, "to": [office.units[A]]})
+    assert await lines(office.unit(A)) == []
+    await office.unit(A).post(f"{path}/acceptance", {"offer": 2})
+    return path
+
+
+async def mediator_of(office: CaseOffice, path: str, *parties: int) -> Caller:
+    for place in parties:
+        await office.unit(place).post(f"{path}/mediation-consent")
+    mediator = office.app.as_("a mediator", Role.MEDIATOR)
+    assert "pays" not in str(await mediator.get(f"{path}/docket"))
+    await mediator.post(f"{path}/assignment", NO_CONFLICT)
+    return mediator
+
+
+def said(line: str, *, is_done: bool = True, text: str = "说明。") -> dict[str, Any]:
+    return {"watched_day": line, "is_done": is_done, "text": text}
+
+
+async def claim(caller: Caller, path: str) -> Any:
+    return (await caller.get(f"{path}/docket"))["items"][0]["details"]
+
+
+async def reminders(office: CaseOffice, due_on: date) -> list[set[str]]:
+    events = await office.announced("cases.matter.updated.v1")
+    of_day = (event for event in events if event["due_on"] == str(due_on))
+    return [{one["member_id"] for one in event["recipients"]} for event in of_day]
+
+
+async def test_each_term_is_closed_by_itself_and_the_last_word_counts(office: CaseOffice) -> None:
+    path, a, b = await settled(office), office.unit(A), office.unit(B)
+    assert await lines(a) == await lines(b) == ["pays", "stops"]
+    assert await lines(office.unit(C)) == await lines(office.officer(), "") == []
+    shown = await b.post(f"{path}/review", said("4.1"))
+    assert (shown["status"], shown["allowed_actions"]) == ("settled", ["review"])
+    assert await lines(a) == ["stops"]
+    await a.post(f"{path}/review", said("4.1", is_done=False))
+    await a.post(f"{path}/review", said("4.2", text=f"{await day_in(office, 30)} later"))
+    await office.days(11)
+    assert await lines(b) == ["pays", "later"]
+    assert await lines(b, "") == ["later"]
+    assert [d["status"] for d in (await b.get(path))["watched_days"]] == ["overdue", "done", "open"]
+    assert (await a.post(f"{path}/review", said("4.3"), expect=422))["code"] == "day_unknown"
+
+
+async def test_pages_and_calendar_show_each_term(office: CaseOffice, pages: CasePages) -> None:
+    path = await settled(office)
+    for page in (path, f"{path}?do=review"):
+        shown = await pages.open(B, page)
+        assert (" pays</" in shown, " stops</" in shown) == (True, True), page
+    agenda = await office.unit(B).get("/v1/cases-agenda")
+    assert len(in_order(of_unit([agenda], None))) == 2  # the home page
+    items = (await office.public.get(await calendar_of(office.unit(B))))["items"]
+    assert [(due["title_zh"], due["article"], len(due["reminders"])) for due in items] == [
+        (None, "21", 3)
+    ] * 2
+
+
+async def test_units_are_reminded_of_open_lines_also_if_a_day_moves(office: CaseOffice) -> None:
+    path, both = await settled(office), set(office.units[:2])
+    first, second, off = [await day_in(office, days) for days in (10, 20, 22)]
+    await told(office, 11)
+    assert await reminders(office, first) == [both] * 3
+    async with office.database.begin() as work:
+        await move_days(work, {second: off})
+    assert (await office.unit(A).get(path))["watched_days"][1]["due_on"] == str(off)
+    await told(office, 5)
+    await office.unit(A).post(f"{path}/review", said("4.2"))
+    await told(office, 10)
+    assert (await reminders(office, second), await reminders(office, off)) == ([], [both] * 2)
+
+
+async def test_a_company_says_what_it_did_and_an_officer_closes(office: CaseOffice) -> None:
+    case, soon = await Case.opened(office), await day_in(office, 40)
+    await case.serve()
+    shown = await case.as_officer(1, "session", {"text": f"{await day_in(office, 0)} 谈话"})
+    assert "review" not in shown["allowed_actions"]
+    await case.do(case.unit, "response", {"text": f"{soon} mends"})
+    await case.do(case.unit, "review", said("5.1"))
+    assert await lines(case.unit) == await lines(office.officer(1)) == ["mends"]
+    assert (await lines(office.officer(2)), await lines(office.officer(2), "")) == ([], ["mends"])
+    assert {33, 37, 40} <= set(await told(office, 40))
+    await office.days(1)
+    assert await lines(office.officer(2)) == ["mends"]
+    await case.as_officer(2, "review", said("5.1"))
+    assert await lines(case.unit) == []
+
+
+async def test_only_the_readers_of_an_entry_learn_of_its_lines(office: CaseOffice) -> None:
+    case, soon = await Case.opened(office), await day_in(office, 2)
+    await case.serve()
+    await case.as_officer(1, "note", {"text": f"{soon} police"})
+    await case.as_officer(1, "review", said("4.1", is_done=False, text=f"{soon} police"))
+    await case.do(case.unit, "review", said("4.1"), expect=422)
+    shown = await case.unit.get(case.path)
+    assert "review" not in shown["allowed_actions"]
+    assert "police" not in f"{shown}{await case.unit.get(f'{case.path}/docket')}"
+    await told(office, 3)
+    assert await reminders(office, soon) == []
+    assert await lines(office.officer(2), "overdue=true") == ["police"] * 2
+    conflict = {"unit": office.units[C], "reason": "亲属"}
+    await office.officer(2).post("/v1/recusals", conflict, expect=201)
+    lawyer = office.app.as_("a lawyer")
+    await enter_officer(office, "a lawyer", case=(await Case.opened(office)).id)
+    for caller in (
+        case.unit,
+        lawyer,
+        office.officer(2),
+        office.app.as_("an official", Role.AUTHORITY),
+    ):
+        assert await lines(caller, "overdue=true") == []
+
+
+async def test_a_new_mediator_reads_the_settlement_that_was_broken(office: CaseOffice) -> None:
+    old = await settled(office)
+    own = f"{await day_in(office, 5)} pays double"
+    await office.unit(A).post(f"{old}/review", said("4.1", is_done=False, text=own))
+    await office.days(11)
+    follows = old.rpartition("/")[2]
+    new = await dispute(office, B, follows=follows)
+    quoted = await claim(await mediator_of(office, new, A, B), new)
+    assert quoted["broken_terms"] == [f"{await day_in(office, -1)} pays"]
+    assert quoted["settlements"][0].startswith("保密。")
+    with_stranger = await dispute(office, B, C, follows=follows)
+    assert (await claim(office.unit(C), with_stranger)).keys() == {"parties", "follows"}
+
+
+async def test_a_report_discloses_the_broken_terms_and_nothing_else(office: CaseOffice) -> None:
+    naming = {**a_report(office), "text": f"见https://gongyue.example{await settled(office)}。"}
+    await office.days(11)
+    broken = [f"{await day_in(office, -1)} pays"]
+    for by, about, expected in ((A, B, broken), (C, B, None), (A, C, None)):
+        body = {**naming, "respondent": office.units[about]}
+        report = await office.unit(by).post("/v1/reports", body, expect=201)
+        details = await claim(office.officer(), f"/v1/reports/{report['id']}")
+        assert (details.get("broken_terms"), "保密" in str(details)) == (expected, False)
+
+
+async def test_the_terms_go_to_the_buyer(office: CaseOffice) -> None:
+    path, due_on = await settled(office), await day_in(office, 10)
+    office.register.end(office.units[B])
+    await office.tell()
+    async with office.database.begin() as work:
+        await replace_by_successor(work, office.units[B], office.units[D])
+    await told(office, 4)
+    assert await reminders(office, due_on) == [{office.units[A], office.units[D]}]
+    await office.unit(D).post(f"{path}/review", said("4.2"))
+    assert await lines(office.unit(D)) == ["pays"]
+
+
+async def test_a_party_that_has_settled_and_left_still_owes_its_terms(office: CaseOffice) -> None:
+    path, due_on = await settled(office, C), await day_in(office, 10)
+    await office.unit(B).post(f"{path}/withdrawal", SAID)
+    await told(office, 4)
+    assert await reminders(office, due_on) == [set(office.units[:3])]
+    assert await lines(office.unit(B)) == ["pays", "stops"]
+    mediator = await mediator_of(office, path, A, C)
+    assert await lines(mediator) == ["pays", "stops"]
+    await office.unit(A).post(f"{path}/challenge")
+    assert await lines(mediator, "") == []
+
+
+async def test_the_writer_is_told_of_a_day_that_never_comes(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    path, warning = await dispute(office, B, text="2099-02-30 is a claim"), "goes into no agenda"
+    assert warning not in await pages.open(B, path)
+    await office.unit(B).post(f"{path}/offer", {"text": "2099-02-30 pays\n2099-03-01 stops"})
+    assert (await pages.open(B, path)).count(warning) == 2  # at the top, and in the docket
+
+
+async def test_a_line_on_a_day_off_is_due_on_the_next_working_day(office: CaseOffice) -> None:
+    case, off = await Case.opened(office), date(2026, 10, 1)
+    observed = Entry("holidays.CN", Term(days=1), "22", "house")
+    rulebook = Rulebook(2, (*REFERENCE_RULEBOOK.entries.values(), observed))
+    async with office.database.begin() as work:
+        await watch_lines(work, case.id, 1, [Line(off, "mends")], rulebook)
+    (shown,) = (await office.officer(1).get(case.path))["watched_days"]
+    assert shown["due_on"] == "2026-10-08"

@@ -1,0 +1,176 @@
+"""A person from outside judges one case and sees nothing else, and the matters of an officer who leaves go back."""
+
+from typing import Any
+
+from deploy.demo.association import NO_CONFLICT
+from deploy.demo.caller import Caller
+from shared.kernel.actor import Role, Scope, Subject
+from tests.integration.cases.overview.test_agenda import AGENDA, CASES, calendar_of, due
+from tests.support.a_case import DECISION, FINDINGS, HEARD, SAID, C, Case
+from tests.support.case_office import CaseOffice
+from tests.support.case_pages import CasePages
+from tests.support.staff import enter_officer
+from tests.support.suite import ISSUER
+
+LAWYER = "zhou@law.example"
+INVESTIGATION = [("violation-cases", "investigation_term", True)]
+
+
+def as_a(capacity: str) -> dict[str, Any]:
+    return {"capacity": capacity, **NO_CONFLICT}
+
+
+async def sees(caller: Caller, path: str) -> bool:
+    return {200: True, 404: False}[(await caller.ask("GET", path)).status_code]
+
+
+async def calls(office: CaseOffice) -> list[str]:
+    """The addresses that were called so far."""
+    await office.run_timer("call_outsiders")
+    return [one["email"] for one in await office.announced("cases.work.outsider_awaited.v1")]
+
+
+async def with_officers(office: CaseOffice, *numbers: int) -> None:
+    for number in numbers:
+        await enter_officer(office, f"officer {number}", Role.CASE_OFFICER)
+
+
+async def test_a_lawyer_decides_one_case_hears_of_each_turn_and_is_out_afterwards(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    await with_officers(office, 1, 5)
+    case, other = await Case.opened(office), await Case.opened(office)
+    lawyer, files = office.app.as_(LAWYER), []
+    for one in (case, other):
+        file = await office.officer(5).post("/v1/documents", content=one.id.encode(), expect=201)
+        await one.as_officer(
+            5, "note", {**SAID, "documents": [{"id": file["id"], "title": "证据"}]}
+        )
+        files.append(f"/v1/documents/{file['id']}")
+    await case.serve()
+    await case.do(case.unit, "response", HEARD)
+    assert (await office.officer(1).get(case.path))["lacks_officer"] is None
+    assert (await case.as_officer(1, "findings", FINDINGS))["lacks_officer"] == "decider"
+    assert (await case.unit.get(case.path))["lacks_officer"] is None
+    assert not await sees(lawyer, case.path)
+
+    await enter_officer(office, LAWYER, case=case.id)
+    assert (await office.officer(1).get(case.path))["lacks_officer"] is None
+    (shown,) = await lawyer.pages(CASES)
+    assert (shown["allowed_actions"], shown["next_action"]) == (["assignment"], "assignment")
+    docket = f"{case.path}/docket"
+    assert await lawyer.pages(docket) == await office.officer(1).pages(docket)
+    assert [await sees(lawyer, file) for file in files] == [True, False]
+    for path in (other.path, f"{other.path}/docket", "/v1/case-results", "/v1/inspections"):
+        assert not await sees(lawyer, path), path
+    calendar = await calendar_of(lawyer)
+    assert await due(office.public, calendar) == INVESTIGATION
+    assert await calls(office) == await calls(office) == [LAWYER]
+    for action in ("note", "discontinuance"):
+        await case.do(lawyer, action, expect=403)
+    refused = await case.do(lawyer, "assignment", as_a("investigator"), 403)
+    assert refused["code"] == "outsiders_only_judge"
+
+    await case.do(lawyer, "assignment", as_a("decider"))
+    assert (await lawyer.pages(docket))[-1]["capacity"] == "organ"
+    await office.days(1)
+    assert await calls(office) == [LAWYER], "the respondent still has time"
+    await case.do(case.unit, "response", HEARD)
+    assert await calls(office) == [LAWYER] * 2
+    await case.do(lawyer, "decision", DECISION)
+    assert await due(office.public, calendar) == [], "the officers publish"
+    await case.publish(SAID["text"], by=1)
+    assert not await sees(lawyer, case.path)
+    await case.do(case.unit, "reconsideration-request", HEARD)
+    assert [await sees(lawyer, path) for path in (case.path, files[0])] == [False, False]
+    page = await pages.open(("officer 1", Role.CASE_OFFICER), case.path)
+    assert "needs somebody in the capacity “Reviewer”" in page
+    assert f"only_case={case.id}" in page
+
+
+async def test_who_has_represented_a_unit_of_the_case_sees_nothing_of_it(
+    office: CaseOffice,
+) -> None:
+    case, unit = await Case.opened(office), office.units[C]
+    async with office.database.begin() as work:
+        office.register.now = work.now
+    office.register.appoint(unit, Subject(ISSUER, "voter"), Scope.VOTE)
+    office.register.appoint(unit, Subject(ISSUER, "new address"), Scope.VOTE)
+    office.register.remove(unit, office.register.appoint(unit, Subject(ISSUER, "until today")))
+    office.register.appoint(office.units[0], Subject(ISSUER, "of another unit"))
+    await office.tell()
+    seen = {}
+    for sub in ("voter", "moved", "until today", "of another unit"):
+        await enter_officer(office, sub, case=case.id, account="new address" * (sub == "moved"))
+        seen[sub] = await sees(office.app.as_(sub, member="none"), case.path)
+    assert [sub for sub in seen if seen[sub]] == ["of another unit"]
+    assert not await sees(office.app.as_("of another unit", member=office.units[0]), case.path)
+
+
+async def test_no_officer_or_mediator_takes_on_a_matter_of_a_unit_that_they_represent(
+    office: CaseOffice,
+) -> None:
+    case = await Case.opened(office)
+    dispute = await office.unit(0).post("/v1/disputes", {**SAID, "parties": [office.units[1]]}, 201)
+    path = f"/v1/disputes/{dispute['id']}"
+    for place in (0, 1):
+        await office.unit(place).post(f"{path}/mediation-consent")
+    for unit, sub in ((C, "officer 7"), (1, "voter")):
+        office.register.appoint(office.units[unit], Subject(ISSUER, sub), Scope.VOTE)
+    await office.tell()
+    refusals = (
+        await case.do(office.officer(7), "assignment", as_a("investigator"), 403),
+        await office.app.as_("voter", Role.MEDIATOR).post(f"{path}/assignment", NO_CONFLICT, 403),
+    )
+    assert [one["code"] for one in refusals] == ["represents_unit"] * 2
+    await office.app.as_("neutral", Role.MEDIATOR).post(f"{path}/assignment", NO_CONFLICT)
+
+
+async def test_a_case_goes_back_to_all_with_its_last_day_when_its_officer_leaves(
+    office: CaseOffice,
+) -> None:
+    await with_officers(office, 1, 2, 3)
+    case = await Case.opened(office)
+    own, colleague, recused = [await calendar_of(office.officer(n)) for n in (1, 2, 3)]
+    conflict = {"unit": office.units[C], "reason": "亲属关系。"}
+    await office.officer(3).post("/v1/recusals", conflict, expect=201)
+
+    async def calendars() -> list[Any]:
+        return [await due(office.public, path) for path in (own, colleague, recused)]
+
+    await case.serve()
+    before = await case.term("investigation")
+    assert await calendars() == [INVESTIGATION, [], []]
+    await enter_officer(office, "officer 1", Role.CASE_OFFICER, Role.REGISTRAR)
+    assert await office.announced("cases.work.returned.v1") == []
+    await enter_officer(office, "officer 1", Role.REGISTRAR)
+    assert await calendars() == [[], INVESTIGATION, []]
+    assert await case.term("investigation") == before
+    assert [n["role"] for n in await office.announced("cases.work.returned.v1")] == ["case_officer"]
+
+    await case.take(2, "investigator")
+    challenge = {**SAID, "capacity": "investigator"}
+    await case.do(case.unit, "challenge", challenge)
+    await enter_officer(office, "officer 2")
+    rejected = await case.as_officer(5, "rejection", challenge)
+    assert [p["capacity"] for p in rejected["participants"] if not p["until"]] == ["respondent"]
+
+
+async def test_a_mediator_who_has_left_reads_nothing_more_and_another_takes_over(
+    office: CaseOffice,
+) -> None:
+    await enter_officer(office, "first", Role.MEDIATOR)
+    file = await office.unit(0).post("/v1/documents", content=b"secret", expect=201)
+    claim = {**SAID, "parties": [office.units[1]], "documents": [{"id": file["id"], "title": "账"}]}
+    dispute = await office.unit(0).post("/v1/disputes", claim, expect=201)
+    path, document = f"/v1/disputes/{dispute['id']}", f"/v1/documents/{file['id']}"
+    for place in (0, 1):
+        await office.unit(place).post(f"{path}/mediation-consent")
+    first, second = (office.app.as_(sub, Role.MEDIATOR) for sub in ("first", "second"))
+    await first.post(f"{path}/assignment", NO_CONFLICT)
+    assert await sees(first, document)
+    assert await due(second, AGENDA) == []
+    await enter_officer(office, "first")
+    assert not await sees(office.app.as_("first"), document)
+    assert await due(second, AGENDA) == [("disputes", "mediation_term", True)]
+    await second.post(f"{path}/assignment", NO_CONFLICT)

@@ -1,0 +1,91 @@
+"""The file of a case: joined reports, recusals and challenges (Art. 22)."""
+
+from typing import Any
+
+from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT, finding
+from deploy.demo.caller import Caller
+from tests.support.case_office import CaseOffice
+
+A, B, C, D = range(4)
+SAID = {"text": "说明。"}
+
+
+async def act(caller: Caller, path: str, action: str, **body: Any) -> Any:
+    return await caller.post(f"{path}/{action}", {**SAID, **body}, headers={"If-Match": "*"})
+
+
+async def test_report_can_join_another_case_after_an_objection(office: CaseOffice) -> None:
+    allegations = {"allegations": [{**CONDUCT, "citation": "第十三条"}]}
+    report = {"respondent": office.units[C], "text": TEXT, **allegations}
+    filed = await office.unit(A).post("/v1/reports", report, expect=201)
+    path, opening = f"/v1/reports/{filed['id']}", {"allegations": [CONDUCT]}
+    cases = [
+        await office.officer(3).post(
+            "/v1/violation-cases", {"respondent": office.units[C], **SAID, **opening}, expect=201
+        )
+        for _ in range(2)
+    ]
+    await act(office.officer(1), path, "joining", case_id=cases[0]["id"])
+    await act(office.unit(A), path, "objection")
+    moved = await act(office.officer(2), path, "joining", case_id=cases[1]["id"])
+    assert moved["case_id"] == cases[1]["id"]
+    other = await office.officer(3).get(f"/v1/violation-cases/{cases[1]['id']}")
+    assert other["units"] == sorted([office.units[A], office.units[C]])
+
+    conflict = {"unit": office.units[A], "reason": "亲属关系。"}
+    await office.officer(4).post("/v1/recusals", conflict, expect=201)
+    answer = await office.officer(4).ask("GET", f"/v1/violation-cases/{cases[1]['id']}")
+    assert answer.status_code == 404
+
+
+async def test_officer_sees_the_case_again_after_a_rejected_challenge_but_stays_replaced(
+    office: CaseOffice,
+) -> None:
+    opening = {"respondent": office.units[C], **SAID, "allegations": [CONDUCT]}
+    case = await office.officer(3).post("/v1/violation-cases", opening, expect=201)
+    path, take = f"/v1/violation-cases/{case['id']}", {"capacity": "investigator"}
+
+    async def assign(officer: int) -> None:
+        body = {**take, **NO_CONFLICT}
+        await office.officer(officer).post(f"{path}/assignment", body)
+
+    await assign(1)
+    await act(office.officer(1), path, "service")
+    await act(office.unit(C), path, "challenge", **take)
+    await assign(2)
+    await assign(4)
+    await act(office.officer(3), path, "rejection", **take)
+    assert (await office.officer(1).ask("GET", path)).status_code == 200
+    present = [
+        participant["subject"]["sub"]
+        for participant in (await office.officer(3).get(path))["participants"]
+        if participant["capacity"] == "investigator" and participant["until"] is None
+    ]
+    assert present == ["officer 4"]
+
+
+async def test_report_joined_to_a_published_case_is_answered_at_once(office: CaseOffice) -> None:
+    opening = {"respondent": office.units[C], **SAID, "allegations": [CONDUCT]}
+    case = await office.officer(3).post("/v1/violation-cases", opening, expect=201)
+    path, respondent = f"/v1/violation-cases/{case['id']}", office.unit(C)
+    findings = {"intended": None, "findings": [finding(1)]}
+    for officer, capacity, actions in (
+        (1, "investigator", (("service", {}), ("findings", findings))),
+        (2, "decider", (("decision", {"measure": "circular"}),)),
+    ):
+        take = {"capacity": capacity, **NO_CONFLICT}
+        await office.officer(officer).post(f"{path}/assignment", take)
+        for action, body in actions:
+            await act(office.officer(officer), path, action, **body)
+            if action != "decision":
+                await act(respondent, path, "response", complete=True)
+    result = {"text": {"zh": "内部通报。"}}
+    await office.officer(3).post(f"{path}/publication", result, headers={"If-Match": "*"})
+
+    allegations = {"allegations": [{**CONDUCT, "citation": "第十三条"}]}
+    report = {"respondent": office.units[C], "text": TEXT, **allegations}
+    filed = await office.unit(A).post("/v1/reports", report, expect=201)
+    joined = await act(
+        office.officer(3), f"/v1/reports/{filed['id']}", "joining", case_id=case["id"]
+    )
+    assert (joined["status"], joined["case_id"]) == ("answered", case["id"])

@@ -1,0 +1,243 @@
+"""What falls due: each caller sees its own part, in the list of cases, on the agenda and in its calendar."""
+
+import secrets
+from datetime import timedelta
+from typing import Any
+
+import pytest
+from sqlalchemy import bindparam, select, text
+
+from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT
+from deploy.demo.caller import Caller
+from services.cases.overview.usecases import tell_officers
+from shared.db.event_tables import announcement_counts
+from shared.kernel.actor import Role
+from shared.kernel.terms import morning_of
+from tests.support.case_office import CaseOffice
+
+A, B, C, D = range(4)
+HALF_AN_HOUR = timedelta(minutes=30)
+_TOLD = select(announcement_counts.c.aggregate_id).where(
+    announcement_counts.c.aggregate_id.like(bindparam("day"))
+)
+_ASKED_AGAIN = text(
+    "SELECT CAST(body AS json) -> 'data' FROM outgoing_events WHERE type = 'cases.inspection.answer_due.v1'"
+)
+FORGET = text(
+    """
+    WITH sent AS (DELETE FROM outgoing_events WHERE type = 'cases.work.waits.v1')
+    DELETE FROM announcement_counts WHERE aggregate_id LIKE '%officer%' OR aggregate_id LIKE 'mediator%'
+    """
+)
+KINDS = "reports", "violation-cases", "disputes", "inspections", "assessments"
+AGENDA, CASES = "/v1/cases-agenda", "/v1/violation-cases"
+
+
+async def a_case(office: CaseOffice, respondent: int, facts: str) -> str:
+    """The path of a new case of the organ."""
+    allegations = [{**CONDUCT, "facts": facts}]
+    opening = {"respondent": office.units[respondent], "text": TEXT, "allegations": allegations}
+    opened = await office.officer(3).post(CASES, opening, expect=201)
+    return f"{CASES}/{opened['id']}"
+
+
+async def take(office: CaseOffice, officer: int, case: str) -> None:
+    body = {"capacity": "investigator", **NO_CONFLICT}
+    await office.officer(officer).post(f"{case}/assignment", body)
+
+
+async def due(caller: Caller, path: str = AGENDA) -> list[tuple[str, str, bool]]:
+    """The kind of each object, the rule and whether it binds the caller."""
+    items = (await caller.get(path))["items"]
+    return [(i["url"].split("/")[-2], i["rule"].split(".")[1], i["is_mine"]) for i in items]
+
+
+async def calendar_of(caller: Caller) -> str:
+    """The path of a new calendar."""
+    secret = secrets.token_urlsafe(32)
+    await caller.ask("PUT", f"{AGENDA}/calendar", {"secret": secret}, expect=204)
+    return f"{AGENDA}/calendar/{secret}"
+
+
+async def test_an_officer_finds_today_s_work(office: CaseOffice) -> None:
+    first = await a_case(office, A, "一")
+    await office.days(10)
+    second, third = await a_case(office, B, "二"), await a_case(office, C, "三")
+    before = (await office.officer(1).get(third))["updated_at"]
+    await take(office, 1, third)
+    await office.officer(1).post(f"{third}/service", {"text": TEXT})
+
+    async def titles(query: str, caller: Caller | None = None) -> list[str]:
+        found = await (caller or office.officer(1)).get(f"{CASES}?{query}")
+        return [case["title"] for case in found["items"]]
+
+    assert await titles("") == ["三", "二", "一"]
+    assert await titles("sort=last_day") == ["三", "一", "二"]
+    assert await titles("mine=true") == ["三"]
+    assert await titles("unassigned=true&sort=last_day") == ["一", "二"]
+    assert await titles(f"changed_since={before.replace('+', '%2B')}") == ["三"]
+    assert await titles("mine=true", office.unit(C)) == ["三"]
+    assert [first, second] == [
+        f"{CASES}/{i['url'].split('/')[-1]}"
+        for i in (await office.officer(2).get(f"{AGENDA}?mine=true"))["items"]
+    ]
+    page = await office.officer(1).get(f"{CASES}?sort=last_day&limit=2")
+    assert await titles(f"sort=last_day&limit=2&cursor={page['next_cursor']}") == ["二"]
+
+
+async def test_the_agenda_shows_neither_reporters_nor_hidden_cases(office: CaseOffice) -> None:
+    report = {
+        "respondent": office.units[B],
+        "text": TEXT,
+        "allegations": [{**CONDUCT, "citation": "第十三条"}],
+    }
+    await office.unit(A).post("/v1/reports", report, expect=201)
+    case = await a_case(office, B, "未经许可使用数据。")
+    screening, investigation = (
+        ("reports", "screening_term"),
+        ("violation-cases", "investigation_term"),
+    )
+    assert await due(office.unit(A)) == [(*screening, False)]
+    assert await due(office.unit(B)) == []
+    assert await due(office.officer()) == [(*screening, True), (*investigation, True)]
+
+    await take(office, 1, case)
+    await office.officer(1).post(f"{case}/service", {"text": TEXT})
+    response = "violation-cases", "response_term"
+    assert (*response, True) in await due(office.unit(B))
+    assert await due(office.unit(C)) == []
+    own = await calendar_of(office.officer(1))
+    assert await due(office.app.public, own) == [(*response, False), (*investigation, True)]
+
+    conflict = {"unit": office.units[B], "reason": "亲属关系。"}
+    await office.officer(1).post("/v1/recusals", conflict, expect=201)
+    assert await due(office.officer(1)) == []
+    assert await due(office.app.public, own) == []
+
+
+async def everything(
+    office: CaseOffice, caller: Caller, calendar: str
+) -> tuple[list[Any], list[str]]:
+    """All that a caller can read or count about dates: lists in each order, agenda, calendar, and what officers are told."""
+    queries = ("", "?sort=last_day", "?mine=true", "?unassigned=true", "?overdue=true")
+    lists = [f"/v1/{kind}{query}" for kind in KINDS for query in queries]
+    agendas = [AGENDA, f"{AGENDA}?mine=true", f"{AGENDA}?limit=1"]
+    answers = [await caller.ask("GET", path) for path in (*lists, *agendas)]
+    answers.append(await office.app.public.ask("GET", calendar))
+    async with office.database.begin() as work:
+        work.now = morning_of(work.today + timedelta(days=1), work.zone) + HALF_AN_HOUR
+        await tell_officers(work)
+        told = [row.aggregate_id for row in await work.rows(_TOLD, day=f"%{work.today}")]
+        await work.run(FORGET)
+    return [a.json() if a.is_success else a.status_code for a in answers], told
+
+
+@pytest.mark.parametrize("who", ["respondent", "third member", "recused officer"])
+async def test_nothing_that_has_a_date_gives_a_hidden_matter_away(
+    office: CaseOffice, who: str
+) -> None:
+    """Everything reads the same before and after a report, the case that follows from it, and its last days."""
+    callers = {
+        "respondent": office.unit(B),
+        "third member": office.unit(C),
+        "recused officer": office.officer(1),
+    }
+    caller = callers[who]
+    if who == "recused officer":
+        conflict = {"unit": office.units[B], "reason": "亲属关系。"}
+        await caller.post("/v1/recusals", conflict, expect=201)
+    calendar = await calendar_of(caller)
+    await office.days(1)
+    before, told = await everything(office, caller, calendar)
+    report = {
+        "respondent": office.units[B],
+        "text": TEXT,
+        "allegations": [{**CONDUCT, "citation": "第十三条"}],
+    }
+    filed = await office.unit(A).post("/v1/reports", report, expect=201)
+    assert (await everything(office, caller, calendar))[0] == before
+    opening = {"text": "立案。", "allegations": [CONDUCT]}
+    opened = await office.officer(2).post(
+        f"/v1/reports/{filed['id']}/opening", opening, headers={"If-Match": "*"}
+    )
+    await take(office, 2, f"{CASES}/{opened['case_id']}")
+    now, told_now = await everything(office, caller, calendar)
+    assert now == before
+    if who == "recused officer":  # officers share an inbox, so nobody is told
+        assert told_now == told
+    assert (await office.officer(2).get(f"{CASES}/{opened['case_id']}"))["reports"] == [filed["id"]]
+
+
+async def test_an_inspection_reminds_only_those_who_have_not_answered(office: CaseOffice) -> None:
+    audience = {"kind": "members", "members": [office.units[place] for place in (A, B)]}
+    asked = {"text": "请自查。", "provisions": ["art_13"], "audience": audience}
+    yesterday = {"due_on": "2026-01-05"}
+    refused = await office.officer(1).post("/v1/inspections", {**asked, **yesterday}, expect=422)
+    assert refused["code"] == "last_day_over"
+    inspection = await office.officer(1).post("/v1/inspections", asked, expect=201)
+    path = f"/v1/inspections/{inspection['id']}"
+    await office.unit(A).post(f"{path}/assessments", {"text": "已自查。"}, expect=201)
+    owed = [(*("inspections", "answer_term"), mine) for mine in (False, True)]
+    assert [await due(office.unit(place)) for place in (A, B, C)] == [[owed[0]], [owed[1]], []]
+    assert await due(office.unit(B), f"{AGENDA}?mine=true") == [owed[1]]
+    assert await due(office.unit(A), f"{AGENDA}?mine=true") == []
+    await office.days(31)
+    async with office.database.begin() as work:
+        found = await work.rows(_ASKED_AGAIN)
+    assert [data["members"] for (data,) in found] == [[{"member_id": office.units[B]}]] * 3
+    late = (await office.officer(1).get("/v1/inspections?overdue=true"))["items"]
+    assert [matter["id"] for matter in late] == [inspection["id"]]
+    await office.officer(1).post(f"{path}/closure", {"text": "报告。"})
+    assert (await office.officer(1).get("/v1/inspections?overdue=true"))["items"] == []
+
+
+async def test_an_agenda_is_read_page_by_page(office: CaseOffice) -> None:
+    """What ends at the same instant stays together."""
+    for day, place in enumerate((A, B, C, D)):
+        await a_case(office, place, "一")
+        if day != 1:  # the second and the third case end together
+            await office.days(1)
+    found, after = [], ""
+    for _ in range(4):
+        page = await office.officer(1).get(f"{AGENDA}?limit=2{after}")
+        found.append(len(page["items"]))
+        after = f"&after={page['until'].replace('+', '%2B')}"
+        if not page["has_more"]:
+            break
+    assert found == [3, 1]
+
+
+async def test_a_calendar_needs_a_secret_and_tells_no_facts(office: CaseOffice) -> None:
+    dispute = {"parties": [office.units[D]], "text": TEXT}
+    await office.unit(C).post("/v1/disputes", dispute, expect=201)
+    own = await calendar_of(office.unit(D))
+    (item,) = (await office.app.public.get(own))["items"]
+    assert (item["title_zh"], item["then"], len(item["reminders"])) == (None, "ending", 2)
+    assert (await office.unit(D).get(AGENDA))["items"][0]["title_zh"] == TEXT
+    newer = await calendar_of(office.unit(D))
+    for path, status in ((own, 404), (newer, 200), (f"{AGENDA}/calendar/{'a' * 43}", 404)):
+        assert (await office.app.public.ask("GET", path)).status_code == status
+    await office.unit(D).ask("DELETE", f"{AGENDA}/calendar", expect=204)
+    await office.app.public.get(newer, expect=404)
+    await office.app.as_("a stranger").get(AGENDA, expect=404)
+    await office.app.as_("a registrar", Role.REGISTRAR).get(AGENDA, expect=404)
+
+
+async def test_officers_are_told_in_the_morning_but_not_of_hidden_files(office: CaseOffice) -> None:
+    async def told(days: int) -> list[str]:
+        """The roles that are told at half past nine in some days, after two runs of the timer."""
+        async with office.database.begin() as work:
+            work.now = morning_of(work.today + timedelta(days=days), work.zone) + HALF_AN_HOUR
+            await tell_officers(work)
+            await tell_officers(work)
+            found = await work.rows(_TOLD, day=f"%{work.today}")
+        return [row.aggregate_id.rpartition("_")[0] for row in found]
+
+    assert await told(1) == []
+    await a_case(office, A, "一")
+    assert await told(1) == ["case_officer"]
+    assert await told(3) == []
+    assert await told(90 - 3) == ["case_officer"]
+    conflict = {"unit": office.units[A], "reason": "亲属关系。"}
+    await office.officer(2).post("/v1/recusals", conflict, expect=201)
+    assert await told(90) == []

@@ -1,0 +1,122 @@
+"""Nothing that waits is forgotten: it is in an agenda, and those who can act hear of it in the morning."""
+
+from datetime import date, timedelta
+from typing import Any
+
+from deploy.clock import TestClock, Timed
+from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT
+from services.cases.overview.usecases import next_morning_at
+from shared.kernel.actor import Role
+from shared.timers import seconds_until_due
+from tests.support.a_case import LATEST, SAID, Case
+from tests.support.case_office import CaseOffice
+
+A, B, C = range(3)
+MISSING = "cases.work.mediator_missing.v1"
+
+
+class OfficeClock(TestClock):
+    """The test clock over a service without a relay, whose events stay in the outbox."""
+
+    async def settle(self) -> None:
+        """There is nothing to wait for."""
+
+
+async def told(office: CaseOffice, days: int, role: str = "case_officer") -> list[int]:
+    """Advance the clock in one step. Returns after how many days ``role`` heard that work waits, without today."""
+    clock = OfficeClock([Timed(office.service, office.database)])
+    async with office.database.begin() as work:
+        now, today = work.now, work.today
+    await clock.advance_to(now + timedelta(days=days))
+    events = await office.announced(MISSING if role == "secretary" else "cases.work.waits.v1")
+    mornings = (event["morning"].removeprefix(f"{role}_") for event in events)
+    after = ((date.fromisoformat(day) - today).days for day in mornings if len(day) == 10)
+    return sorted(day for day in after if day > 0)
+
+
+async def waiting(office: CaseOffice, officer: int) -> list[tuple[str, str]]:
+    """What the home page of an officer shows."""
+    items = (await office.officer(officer).get("/v1/cases-agenda?mine=true&overdue=true"))["items"]
+    return [(item["rule"].removeprefix("violation."), item["then"]) for item in items]
+
+
+def a_report(office: CaseOffice) -> dict[str, Any]:
+    conduct = {**CONDUCT, "citation": "第十三条"}
+    return {"respondent": office.units[B], "text": TEXT, "allegations": [conduct]}
+
+
+async def a_mediation(office: CaseOffice) -> str:
+    filed = {"parties": [office.units[C]], "text": TEXT}
+    path = f"/v1/disputes/{(await office.unit(A).post('/v1/disputes', filed, expect=201))['id']}"
+    for place in (A, C):
+        await office.unit(place).post(f"{path}/mediation-consent")
+    return path
+
+
+async def test_the_morning_notice_counts_what_somebody_works_on(office: CaseOffice) -> None:
+    """The clock stops on each of these mornings."""
+    await (await Case.opened(office)).serve()
+    mediator = office.app.as_("a mediator", Role.MEDIATOR)
+    await mediator.post(f"{await a_mediation(office)}/assignment", NO_CONFLICT)
+    assert await told(office, 14) == [1, 8, 9, 12]  # 9: after the reminder to the respondent
+    assert {39, 43, 46} <= set(await told(office, 47, "mediator"))
+    assert await office.announced(MISSING) == []
+
+
+async def test_the_timer_rests_after_a_morning(office: CaseOffice) -> None:
+    """Otherwise it would ask every minute, and ``gongyue check`` would call it late."""
+    await Case.opened(office)
+    assert await told(office, 2) == [1]
+    assert await seconds_until_due(next_morning_at, office.app.database) > 0
+
+
+async def test_a_tip_has_a_last_day_and_stays_until_somebody_decides(office: CaseOffice) -> None:
+    await office.officer(1).post("/v1/reports", a_report(office), expect=201)
+    tip = await office.app.as_("somebody").post("/v1/reports", a_report(office), expect=201)
+    assert tip["deadlines"] == []
+    assert await waiting(office, 2) == [("screening_term", "missed")] * 2
+    assert await told(office, 16) == [1, 8, 12, 15, 16]
+    assert len(await told(office, 21)) == 3
+    assert await waiting(office, 2) == [("screening_term", "waiting")] * 2
+    assert (await office.officer(2).get("/v1/cases-agenda"))["items"] == []  # only on request
+    await office.officer(2).post(f"/v1/reports/{tip['id']}/refusal", SAID, headers=LATEST)
+    assert await waiting(office, 2) == [("screening_term", "waiting")]
+
+
+async def test_what_an_earlier_release_left_is_caught_up(office: CaseOffice) -> None:
+    await office.officer(1).post("/v1/reports", a_report(office), expect=201)
+    await a_mediation(office)
+    await office.execute("DELETE FROM deadlines")
+    await office.execute("UPDATE matters SET status = 'ended' WHERE status = 'mediation'")
+    assert await office.run_timer("catch_up") == 1
+    assert await waiting(office, 2) == [("screening_term", "missed")]
+    assert await office.app.as_("a mediator", Role.MEDIATOR).pages("/v1/disputes") == []
+
+
+async def test_what_needs_another_officer_waits_for_all(office: CaseOffice) -> None:
+    case = await Case.opened(office)
+    await case.decide(None)
+    words = {"text": {"zh": "情节严重。"}}
+    await case.as_officer(1, "publication", words)
+    await office.days(30)
+    assert await waiting(office, 4) == [("publication_term", "second_officer")]
+    assert len(await told(office, 7)) == 1
+    await case.as_officer(4, "addendum", words)
+
+    filed = await office.unit(A).post("/v1/reports", a_report(office), expect=201)
+    await office.officer(2).post(f"/v1/reports/{filed['id']}/refusal", SAID, headers=LATEST)
+    assert await waiting(office, 4) == []
+    await office.unit(A).post(f"/v1/reports/{filed['id']}/objection", SAID)
+    assert await waiting(office, 4) == [("screening_term", "missed")]
+
+
+async def test_the_secretary_hears_that_a_mediator_is_missing(office: CaseOffice) -> None:
+    path, mediator = await a_mediation(office), office.app.as_("a mediator", Role.MEDIATOR)
+    assert await told(office, 62, "secretary") == list(range(3, 60, 7))
+    ended = await office.unit(A).get(path)
+    (term,) = (d for d in ended["deadlines"] if d["rule"] == "dispute.mediation_term")
+    assert (ended["status"], term["status"]) == ("ended", "missed")
+    events = await office.announced(MISSING)
+    assert {event["due_on"] for event in events} == {term["due_on"]}
+    assert sum(event["has_ended"] for event in events) == 1
+    await mediator.get(path, expect=404)

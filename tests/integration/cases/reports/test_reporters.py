@@ -1,0 +1,97 @@
+"""What the organ and a reporter tell each other about a report (Art. 22)."""
+
+from typing import Any
+
+from deploy.demo.association import CONDUCT, TEXT
+from shared.kernel.actor import Role
+from tests.integration.cases.overview.test_morning_reminders import told
+from tests.support.a_case import LATEST, SAID, C, Case
+from tests.support.case_office import CaseOffice
+
+A, B = range(2)
+SENDER = {"name": "王芳", "postal_address": "示例街1号"}
+
+
+async def a_report(office: CaseOffice, caller: Any, **more: Any) -> str:
+    """The path of a new report about the unit C."""
+    allegations = [{**CONDUCT, "citation": "第十三条"}]
+    body = {"respondent": office.units[C], "text": TEXT, "allegations": allegations, **more}
+    return f"/v1/reports/{(await caller.post('/v1/reports', body, expect=201))['id']}"
+
+
+async def test_the_organ_asks_the_reporter_who_adds_evidence_and_reads_the_result(
+    office: CaseOffice,
+) -> None:
+    """Only the organ and the reporter read this, also after the case was opened. The answer names the result."""
+    reporter, officer = office.unit(A), office.officer(1)
+    path = await a_report(office, reporter)
+    await officer.post(f"{path}/question", {"text": "何时发生？"})
+    evidence = await reporter.post("/v1/documents", content=b"%PDF-1.7 log", expect=201)
+    answer = {"text": "五月。", "documents": [{"id": evidence["id"], "title": "日志"}]}
+    await reporter.post(f"{path}/response", answer)
+    opening = {**SAID, "allegations": [CONDUCT]}
+    opened = await officer.post(f"{path}/opening", opening, headers=LATEST)
+    await officer.post(f"{path}/question", {"text": "还有其他记录吗？"})
+
+    for other in (office.unit(B), office.unit(C), office.app.as_("authority", Role.AUTHORITY)):
+        assert (await other.ask("GET", path)).status_code == 404
+        assert (await other.ask("GET", f"/v1/documents/{evidence['id']}")).status_code == 404
+    read = (await officer.get(f"{path}/docket"))["items"]
+    assert [e["action"] for e in read] == ["filing", "question", "response", "opening", "question"]
+
+    case = Case(office, f"/v1/violation-cases/{opened['case_id']}")
+    await case.decide("circular")
+    result = await case.publish()
+    last = (await reporter.get(f"{path}/docket"))["items"][-1]
+    assert (last["action"], last["details"]) == (
+        "answer",
+        {"result": result["number"], "verdict": "breach"}
+        | {"provisions": result["provisions"], "measure": "circular"},
+    )
+
+
+async def test_a_question_that_nobody_can_read_is_refused(office: CaseOffice) -> None:
+    """An officer has entered what stood in the press."""
+    path = await a_report(office, office.officer())
+    assert (await office.officer().post(f"{path}/response", SAID, expect=403))[
+        "code"
+    ] == "wrong_capacity"
+    refused = await office.officer().post(f"{path}/question", SAID, expect=409)
+    assert refused["code"] == "nobody_to_ask"
+
+
+async def test_a_question_must_not_name_another_reporter(office: CaseOffice) -> None:
+    path, other = await a_report(office, office.unit(A)), await a_report(office, office.unit(B))
+    opening = {**SAID, "allegations": [CONDUCT]}
+    opened = await office.officer().post(f"{path}/opening", opening, headers=LATEST)
+    joining = {**SAID, "case_id": opened["case_id"]}
+    await office.officer().post(f"{other}/joining", joining, headers=LATEST)
+    named = {"text": f"{office.units[B]}也反映了此事。"}
+    refused = await office.officer().post(f"{path}/question", named, expect=422)
+    assert refused["code"] == "names_secret_unit"
+
+
+async def test_a_result_about_abuse_does_not_say_whom_the_reporter_had_reported(
+    office: CaseOffice,
+) -> None:
+    report = await a_report(office, office.unit(A))
+    case = await Case.opened(office, respondent=A, source_id=report.rpartition("/")[2])
+    case.unit = office.unit(A)
+    await case.decide("circular")
+    named = {"text": {"zh": f"滥用举报，举报{office.units[C]}。"}}
+    refused = await case.as_officer(5, "publication", named, expect=422)
+    assert refused["code"] == "names_secret_unit"
+    assert (await case.publish("滥用举报。"))["member_id"] == office.units[A]
+
+
+async def test_a_refused_letter_has_no_term_and_officers_hear_until_the_answer_is_posted(
+    office: CaseOffice,
+) -> None:
+    officer = office.officer()
+    path = await a_report(office, officer, sender=SENDER)
+    refused = await officer.post(f"{path}/refusal", SAID, headers=LATEST)
+    assert [term["rule"] for term in refused["deadlines"]] == ["violation.screening_term"]
+    assert max(await told(office, 15)) > 7
+    for number in (1, 2):
+        await officer.post(f"{path}/letters/{number}/posting")
+    assert await told(office, 15) == []

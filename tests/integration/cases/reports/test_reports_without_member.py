@@ -1,0 +1,74 @@
+"""Reports by callers who do not say for which member they act (Art. 22)."""
+
+from typing import Any
+
+from deploy.demo.association import CONDUCT, TEXT
+from deploy.demo.caller import Caller
+from tests.support.case_office import CaseOffice
+
+A, B, C = range(3)
+ALLEGATIONS = [{**CONDUCT, "citation": "第十三条"}]
+
+
+async def report(caller: Caller, respondent: str) -> tuple[str, Any]:
+    """Report a unit with evidence. Returns the path of the evidence and the report."""
+    evidence = await caller.post("/v1/documents", content=b"%PDF-1.7", expect=201)
+    documents = [{"id": evidence["id"], "title": "截图"}]
+    body = {"respondent": respondent, "text": TEXT, "allegations": ALLEGATIONS}
+    filed = await caller.post("/v1/reports", {**body, "documents": documents}, expect=201)
+    return f"/v1/documents/{evidence['id']}", filed
+
+
+def capacities(filed: Any) -> list[tuple[str, str | None]]:
+    return [(p["capacity"], p["member_id"]) for p in filed["participants"]]
+
+
+async def test_the_only_member_that_the_caller_represents_is_the_reporter(
+    office: CaseOffice,
+) -> None:
+    """It has the screening term and the answers of a member, and reads its evidence, with and without the header."""
+    sub = f"rep of {office.units[A]}"
+    evidence, filed = await report(office.app.as_(sub), office.units[B])
+    assert ("reporter", office.units[A]) in capacities(filed)
+    assert [d["rule"] for d in filed["deadlines"]] == ["violation.screening_term"]
+    await office.appoint(A, "colleague")
+    for caller in (office.app.as_(sub), office.unit(A), office.app.as_("colleague")):
+        assert await caller.get(f"/v1/reports/{filed['id']}") == filed
+        assert [r["id"] for r in (await caller.get("/v1/reports"))["items"]] == [filed["id"]]
+        await caller.ask("GET", evidence, expect=200)
+
+
+async def test_a_report_about_the_own_unit_stays_hidden_from_the_unit(office: CaseOffice) -> None:
+    """The same for any report of a representative who says that it acts for no member."""
+    person = f"rep of {office.units[A]}"
+    private = office.app.as_(person, member="none")
+    await office.appoint(A, "colleague")
+    for caller, respondent in ((office.app.as_(person), A), (private, B)):
+        evidence, filed = await report(caller, office.units[respondent])
+        assert "reporter" not in dict(capacities(filed))
+        assert filed["deadlines"] == []
+        for own in (private, office.app.as_(person), office.unit(A)):
+            assert (await own.get(f"/v1/reports/{filed['id']}"))["status"] == "open"
+            await own.ask("GET", evidence, expect=200)
+        for path in (evidence, f"/v1/reports/{filed['id']}"):
+            await office.app.as_("colleague").ask("GET", path, expect=404)
+
+
+async def test_who_represents_several_members_is_asked_for_which_one(office: CaseOffice) -> None:
+    """A person keeps what it reported before it had a mandate."""
+    person = office.app.as_("person")
+    _, tip = await report(person, office.units[C])
+    await office.appoint(A, "person")
+    assert (await person.get(f"/v1/reports/{tip['id']}"))["status"] == "open"
+    await office.appoint(B, "person")
+    body = {"respondent": office.units[C], "text": TEXT, "allegations": ALLEGATIONS}
+    refused = [
+        await person.ask("POST", "/v1/reports", body),
+        await person.ask("POST", "/v1/documents", content=b"1"),
+        await person.ask("GET", "/v1/reports"),
+        await person.ask("GET", f"/v1/reports/{tip['id']}"),
+    ]
+    assert {(answer.status_code, answer.json()["code"]) for answer in refused} == {
+        (422, "member_not_named")
+    }
+    assert "Gongyue-Member" in refused[0].json()["detail"]

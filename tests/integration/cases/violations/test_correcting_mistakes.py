@@ -1,0 +1,243 @@
+"""Mistakes of officers that can be put right, and who may judge a case (Art. 22, 23)."""
+
+from datetime import date, timedelta
+from typing import Any
+
+import pytest
+
+from deploy.demo.association import CONDUCT, NO_CONFLICT, finding
+from deploy.demo.caller import Caller
+from services.cases.docket.domain.acts import Effect
+from services.cases.overview.usecases import enter_effect
+from shared.kernel.actor import Role
+from tests.integration.cases.reports.test_reporters import a_report
+from tests.support.a_case import DECISION, FINDINGS, HEARD, LATEST, SAID, C, Case
+from tests.support.case_office import CaseOffice
+
+A, B, D = 0, 1, 3
+
+
+async def present(case: Case, capacity: str) -> list[str]:
+    """The officers who have this capacity now."""
+    shown = await case.office.officer(5).get(case.path)
+    return [
+        participant["subject"]["sub"]
+        for participant in shown["participants"]
+        if participant["capacity"] == capacity and participant["until"] is None
+    ]
+
+
+async def test_an_investigator_who_was_ill_takes_the_case_back(office: CaseOffice) -> None:
+    case = await Case.opened(office)
+    await case.take(1, "investigator")
+    await case.take(4, "investigator")
+    await case.take(1, "investigator")
+    assert await present(case, "investigator") == ["officer 1"]
+    assert (await case.take(4, "decider", expect=409))["code"] == "capacity_not_needed"
+
+
+async def test_a_case_opened_by_mistake_ends_unseen_and_its_report_is_screened_again(
+    office: CaseOffice,
+) -> None:
+    """Another officer ends it. Before the service, the respondent never learns of it and nothing is published."""
+    report = await a_report(office, office.unit(A))
+    opening = {**SAID, "allegations": [CONDUCT]}
+    opened = await office.officer(5).post(f"{report}/opening", opening, headers=LATEST)
+    case = Case(office, f"/v1/violation-cases/{opened['case_id']}")
+    alone = await case.as_officer(5, "discontinuance", expect=403)
+    assert alone["code"] == "took_part"
+    ended = await case.as_officer(1, "discontinuance", {"text": "选错了单位。"})
+    assert (ended["status"], ended["allowed_actions"]) == ("discontinued", [])
+    assert (await case.unit.ask("GET", case.path)).status_code == 404
+    await case.as_officer(1, "publication", {"text": {"zh": "结果。"}}, expect=409)
+
+    back = await office.officer(5).get(report)
+    assert (back["status"], back["case_id"]) == ("received", None)
+    refusal = await office.officer(5).post(f"{report}/refusal", SAID, headers=LATEST)
+    assert refusal["status"] == "refused"
+
+
+async def test_the_end_of_a_case_that_was_served_is_published_without_a_name(
+    office: CaseOffice,
+) -> None:
+    case = await Case.opened(office)
+    await case.serve()
+    ended = await case.as_officer(2, "discontinuance", {"text": "重复立案。"})
+    assert ended["status"] == "decided"
+    refused = await case.do(case.unit, "reconsideration-request", SAID, expect=409)
+    assert refused["code"] == "not_decided"
+    result = await case.publish("案件终止。")
+    assert (result["member_id"], result["measure"], result["provisions"]) == (
+        None,
+        None,
+        ["art_13"],
+    )
+    assert (await case.unit.get(case.path))["status"] == "published"
+
+
+async def test_two_cases_about_the_same_facts_are_joined(office: CaseOffice) -> None:
+    """The case that continues answers the reports of both. An officer who was challenged in one sees neither."""
+    report = await a_report(office, office.unit(A))
+    opening = {**SAID, "allegations": [CONDUCT]}
+    opened = await office.officer(6).post(f"{report}/opening", opening, headers=LATEST)
+    first, second = (
+        await Case.opened(office),
+        Case(office, f"/v1/violation-cases/{opened['case_id']}"),
+    )
+    other = await Case.opened(office, respondent=D)
+    await second.take(4, "investigator")
+    await second.as_officer(4, "service")
+    await second.do(second.unit, "challenge", {**SAID, "capacity": "investigator"})
+
+    async def join(into: Case, expect: int = 200) -> Any:
+        return await second.as_officer(1, "joining", {**SAID, "case_id": into.id}, expect)
+
+    assert (await join(other, 422))["code"] == "source_unknown"
+    assert (await join(second, 422))["code"] == "source_unknown"
+    assert (await join(first, 409))["code"] == "not_served"
+    await first.serve()
+    joined = await join(first)
+    assert (joined["status"], joined["case_id"]) == ("joined", first.id)
+    shown = await office.officer(5).get(first.path)
+    assert set(shown["reports"]) == {report.rpartition("/")[2], second.id}
+    assert (await office.officer(4).ask("GET", first.path)).status_code == 404
+    assert (await second.unit.get(second.path))["status"] == "joined"
+
+    await first.do(first.unit, "response", HEARD)
+    await first.as_officer(1, "findings", FINDINGS)
+    await office.days(15)
+    assert (await first.take(6, "decider", expect=403))["code"] == "took_part"
+    await first.take(2, "decider")
+    await first.as_officer(2, "decision", DECISION)
+    await first.publish()
+    assert (await office.unit(A).get(report))["status"] == "answered"
+
+
+async def test_a_recusal_from_the_wrong_unit_is_taken_back_with_a_trace(office: CaseOffice) -> None:
+    """The officer works on, and colleagues read the reason in the next case that the officer takes on."""
+    case = await Case.opened(office)
+    await case.take(1, "investigator")
+    officer = office.officer(1)
+    conflict = {"unit": office.units[C], "reason": "亲属关系。"}
+    declared = await officer.post("/v1/recusals", conflict, expect=201)
+    assert declared["allowed_actions"] == ["withdrawal"]
+    assert (await officer.ask("GET", case.path)).status_code == 404
+    path, why = f"/v1/recusals/{declared['id']}/withdrawal", {"reason": "选错了单位。"}
+    await office.officer(2).ask("POST", path, why, expect=404)
+    await officer.ask("POST", path, why, expect=204)
+    await officer.ask("POST", path, why, expect=404)
+    assert await present(case, "investigator") == ["officer 1"]
+    by_reason = {one["reason"]: one for one in (await officer.get("/v1/recusals"))["items"]}
+    assert by_reason["亲属关系。"]["lifted_because"] == "选错了单位。"
+    assert by_reason["assigned to a violation_case"]["allowed_actions"] == []
+
+    again = await Case.opened(office)
+    await again.take(1, "investigator")
+    taken = (await office.officer(5).get(f"{again.path}/docket"))["items"][-1]["details"]
+    assert taken["conflict_taken_back"] == "选错了单位。"
+
+
+async def test_another_mediator_can_follow_one_with_a_conflict(office: CaseOffice) -> None:
+    """And the first one does not take the dispute back when somebody else has it (Art. 21)."""
+    filed = {"parties": [office.units[B]], "text": "争议。"}
+    dispute = await office.unit(A).post("/v1/disputes", filed, expect=201)
+    path = f"/v1/disputes/{dispute['id']}"
+    for party in (A, B):
+        await office.unit(party).post(f"{path}/mediation-consent")
+    first, second = (office.app.as_(f"mediator {n}", Role.MEDIATOR) for n in (1, 2))
+    await first.post(f"{path}/assignment", NO_CONFLICT)
+    conflict = {"unit": office.units[B], "reason": "曾任职。"}
+    declared = await first.post("/v1/recusals", conflict, expect=201)
+    await second.post(f"{path}/assignment", NO_CONFLICT)
+    back = f"/v1/recusals/{declared['id']}/withdrawal"
+    await first.ask("POST", back, {"reason": "误选。"}, expect=204)
+    await first.post(f"{path}/session", SAID, expect=403)
+    await second.post(f"{path}/session", SAID)
+
+
+async def test_who_took_part_in_a_case_does_not_judge_it(office: CaseOffice) -> None:
+    """Officer 5 opened it, officer 4 wrote its allegations and left, and officer 6 published the result."""
+    case = await Case.opened(office)
+    await case.take(4, "investigator")
+    await case.as_officer(4, "service")
+    await case.take(1, "investigator")
+    await case.do(case.unit, "response", HEARD)
+    await case.as_officer(1, "findings", FINDINGS)
+    await office.days(15)
+    assert (await case.take(5, "decider", expect=403))["code"] == "took_part"
+    assert (await case.take(4, "decider", expect=403))["code"] == "has_another_capacity"
+    await case.take(2, "decider")
+    await case.as_officer(2, "decision", DECISION)
+    await case.as_officer(6, "publication", {"text": {"zh": "结果。"}})
+    await case.do(case.unit, "reconsideration-request", HEARD)
+    assert (await case.take(6, "reviewer", expect=403))["code"] == "took_part"
+    await case.take(3, "reviewer")
+    await case.as_officer(3, "reconsideration", {**SAID, "outcome": "confirmed"})
+
+
+async def test_a_wrong_finding_without_a_measure_is_annulled(office: CaseOffice) -> None:
+    """Earlier editions of the result can still be read."""
+    case = await Case.opened(office)
+    await case.decide(None, finding(1, adverse=False))
+    assert (await case.publish("违反第十三条。"))["member_id"] == office.units[C]
+    await case.do(case.unit, "reconsideration-request", HEARD)
+    await case.take(3, "reviewer")
+    await case.as_officer(3, "reconsideration", {**SAID, "outcome": "annulled"})
+    result = await case.publish("经复议，未违反公约。", by=3)
+    assert (result["member_id"], result["edition"]) == (None, 2)
+    editions = await office.officer(5).get(f"/v1/case-results/{result['number']}/editions")
+    assert [one["text_zh"] for one in editions["items"]] == [
+        "经复议，未违反公约。",
+        "违反第十三条。",
+    ]
+    await office.officer(5).get("/v1/case-results/99/editions", expect=404)
+
+
+@pytest.mark.parametrize("is_published_first", [True, False])
+async def test_a_unit_that_left_before_its_cancellation_is_not_shown_as_cancelled(
+    office: CaseOffice, *, is_published_first: bool
+) -> None:
+    case = await Case.opened(office)
+    await case.decide("cancellation")
+    if is_published_first:
+        assert (await case.publish())["measure"] == "cancellation"
+    await leave_before_the_cancellation(office, case.id)
+    result = (
+        (await office.officer(5).get("/v1/case-results"))["items"][0]
+        if is_published_first
+        else await case.publish()
+    )
+    assert (result["measure"], result["left_before_cancellation"]) == (None, True)
+    assert result["member_id"] == office.units[C]
+    counts = (await office.officer(5).get("/v1/case-results/statistics"))["outcomes"]
+    assert [one["measure"] for one in counts] == [None]
+    corrected = {"text": {"zh": "该单位已先行退出。"}}
+    await case.as_officer(2, "addendum", corrected)
+    latest = (await office.officer(5).get("/v1/case-results"))["items"][0]
+    assert (latest["edition"], latest["left_before_cancellation"]) == (2, True)
+
+
+async def leave_before_the_cancellation(office: CaseOffice, case_id: str) -> None:
+    """Tell the service what membership announces when a unit had left first."""
+    async with office.database.begin() as work:
+        await enter_effect(work, case_id, Effect("moot", ended_by="withdrawn"))
+
+
+async def test_extensions_of_the_organ_have_a_longest_total_and_the_authority_reads_them(
+    office: CaseOffice,
+) -> None:
+    case = await Case.opened(office)
+    (term,) = (await office.officer(5).get(case.path))["deadlines"]
+    latest = date.fromisoformat(term["due_on"]) + timedelta(days=90)
+
+    async def extend(until: date, expect: int) -> Any:
+        body = {"text": "等待鉴定。", "deadline": term["rule"], "until": until.isoformat()}
+        return await case.as_officer(1, "extension", body, expect)
+
+    refused = await extend(date(2099, 12, 31), 422)
+    assert (refused["code"], refused["latest_on"]) == ("too_much_time", latest.isoformat())
+    authority: Caller = office.app.as_("authority", Role.AUTHORITY)
+    assert (await authority.ask("GET", case.path)).status_code == 404
+    await extend(latest, 200)
+    (read,) = (await authority.get(f"{case.path}/docket"))["items"]
+    assert (read["action"], read["text"]) == ("extension", "等待鉴定。")

@@ -1,0 +1,109 @@
+"""The respondent has the whole of its terms, and can ask for more time (Art. 22, 23)."""
+
+from datetime import date, timedelta
+from typing import Any
+
+import pytest
+
+from deploy.demo.association import CONDUCT
+from tests.support.a_case import DECISION, FINDINGS, SAID, Case
+from tests.support.case_office import CaseOffice
+
+RESPONSE = "violation.response_term"
+REVIEW = {**SAID, "outcome": "confirmed"}
+
+
+@pytest.fixture
+async def case(office: CaseOffice) -> Case:
+    """A case whose allegations were served today."""
+    case = await Case.opened(office)
+    await case.serve()
+    return case
+
+
+async def test_a_statement_does_not_end_the_terms_of_the_respondent(case: Case) -> None:
+    """Each stage waits for the last day: findings, decision and reconsideration."""
+    stages: list[tuple[int, str, str, str, Any]] = [
+        (1, "investigator", "response", "findings", FINDINGS),
+        (2, "decider", "hearing", "decision", DECISION),
+        (3, "reviewer", "reconsideration", "reconsideration", REVIEW),
+    ]
+    for officer, capacity, term, action, body in stages:
+        says = "reconsideration-request" if term == "reconsideration" else "response"
+        await case.do(case.unit, says, {"text": "理由随后补充。"})
+        if officer > 1:
+            await case.take(officer, capacity)
+        refused = await case.as_officer(officer, action, body, expect=409)
+        assert refused["code"] == "not_heard_yet"
+        await case.do(case.unit, "response", {"text": "补充理由。"})
+        assert (await case.term(term))[1] == "running"
+        await case.office.days(16)
+        assert (await case.term(term))[1] == "met"
+        await case.as_officer(officer, action, body)
+
+
+async def test_a_complete_statement_ends_the_term(case: Case) -> None:
+    await case.do(case.unit, "response", {**SAID, "complete": True})
+    assert (await case.term("response"))[1] == "met"
+    await case.as_officer(1, "findings", FINDINGS)
+
+
+async def test_a_statement_before_a_new_service_does_not_hide_later_silence(case: Case) -> None:
+    """The respondent answered the first allegations, but not the ones that were served after that."""
+    await case.do(case.unit, "response")
+    await case.office.days(1)
+    await case.as_officer(1, "service", {**SAID, "allegations": [CONDUCT, CONDUCT]})
+    await case.office.days(16)
+    assert (await case.term("response"))[1] == "missed"
+
+
+def later(day: str, days: int) -> str:
+    """The day that is ``days`` after ``day``."""
+    return (date.fromisoformat(day) + timedelta(days=days)).isoformat()
+
+
+async def asked_for(case: Case, days: int, expect: int = 200) -> str:
+    """The first last day of the response, after which the respondent has asked for more days."""
+    due_on, _ = await case.term("response")
+    until = {"deadline": RESPONSE, "until": later(due_on, days)}
+    await case.do(case.unit, "extension-request", {**SAID, **until}, expect)
+    return due_on
+
+
+async def test_silence_of_the_organ_gives_the_respondent_the_time_it_asked_for(case: Case) -> None:
+    """The organ cannot make findings on the first last day, although it has not answered."""
+    due_on = await asked_for(case, 14)
+    await case.office.days(16)
+    assert await case.term("response") == (later(due_on, 14), "running")
+    assert (await case.as_officer(1, "findings", FINDINGS, expect=409))["code"] == "not_heard_yet"
+    await case.office.days(14)
+    await case.as_officer(1, "findings", FINDINGS)
+
+
+async def test_a_refused_respondent_has_as_much_time_as_when_it_asked(case: Case) -> None:
+    """The organ refuses on the first last day, when the respondent had 15 days left."""
+    due_on = await asked_for(case, 30)
+    await case.office.days(14)
+    refusal = {"text": "材料已齐。", "deadline": RESPONSE}
+    await case.as_officer(1, "extension-refusal", refusal)
+    assert await case.term("response") == (later(due_on, 14), "running")
+    assert (await case.unit.get(f"{case.path}/docket"))["items"][-1]["text"] == refusal["text"]
+    again = await case.as_officer(1, "extension-refusal", refusal, expect=409)
+    assert again["code"] == "no_request_open"
+    asked = {**SAID, "deadline": RESPONSE, "until": later(due_on, 20)}
+    again = await case.do(case.unit, "extension-request", asked, expect=409)
+    assert again["code"] == "done_before"
+
+
+async def test_the_organ_can_grant_a_part_of_the_time_within_the_longest_total(case: Case) -> None:
+    await asked_for(case, 31, expect=422)
+    due_on = await asked_for(case, 30)
+
+    def grant(days: int) -> dict[str, str]:
+        return {**SAID, "deadline": RESPONSE, "until": later(due_on, days)}
+
+    too_long = await case.as_officer(1, "extension", grant(31), expect=422)
+    assert (too_long["code"], too_long["latest_on"]) == ("too_much_time", later(due_on, 30))
+    await case.as_officer(1, "extension", grant(-1), expect=409)
+    await case.as_officer(1, "extension", grant(7))
+    assert await case.term("response") == (later(due_on, 7), "running")

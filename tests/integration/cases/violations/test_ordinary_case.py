@@ -1,0 +1,102 @@
+"""An ordinary case stays as simple as it is: what is rare is offered only when it applies.
+
+``ordinary_case.txt`` lists all buttons and fields. Whoever adds one there adds it to every case of every association.
+"""
+
+import re
+from collections import defaultdict
+from html import unescape
+from pathlib import Path
+from urllib.parse import unquote_plus
+
+from deploy.demo.association import CONDUCT
+from shared.kernel.actor import Role
+from tests.support.a_case import DECISION, FINDINGS, HEARD, LATEST, SAID, C, Case
+from tests.support.case_office import CaseOffice
+from tests.support.case_pages import CasePages
+from tests.support.reader import main_of
+
+LISTED = Path(__file__).with_name("ordinary_case.txt")
+PEOPLE: dict[str, tuple[str, Role] | int] = {
+    "reporter": 0,
+    "respondent": C,
+    "opener": ("officer 5", Role.CASE_OFFICER),
+    "investigator": ("officer 1", Role.CASE_OFFICER),
+    "decider": ("officer 2", Role.CASE_OFFICER),
+    "colleague": ("officer 3", Role.CASE_OFFICER),
+}
+ACT = re.compile(r'href="\?do=([^"&]+)')
+OTHER_BUTTON = re.compile(r'<(?:a class="button(?![^>]*\?do=)|button(?! hidden))[^>]*>([^<]*)')
+FIELD = re.compile(r'<(?:input(?! type="hidden")|select|textarea|button)[^>]* name="([^"]+)"')
+
+
+class Seen:
+    """The buttons of each page at each step, and the fields of the forms to which they lead."""
+
+    def __init__(self, pages: CasePages) -> None:
+        self._pages = pages
+        self._buttons: list[str] = []
+        self._fields: dict[str, list[str]] = defaultdict(list)
+
+    async def at(self, step: str, path: str, *names: str) -> None:
+        """Open a page as these people, or as all. Each form is opened once a step."""
+        opened, alike = set(), defaultdict(list)
+        for name in names or PEOPLE:
+            answer = await self._pages.ask(PEOPLE[name], "GET", path)
+            if answer.status_code == 404:
+                continue
+            page = main_of(answer.raise_for_status())
+            acts = sorted(set(ACT.findall(page)))
+            others = [f'"{unescape(label).strip()}"' for label in OTHER_BUTTON.findall(page)]
+            shown = [*map(unquote_plus, acts), *others, *FIELD.findall(page)]
+            alike[" ".join(shown) or "-"].append(name)
+            for act in (act for act in acts if (act, type(PEOPLE[name])) not in opened):
+                opened.add((act, type(PEOPLE[name])))
+                await self._form(name, path, act)
+        self._buttons += [f"{step}, {' '.join(who)}: {shown}" for shown, who in alike.items()]
+
+    async def _form(self, name: str, path: str, act: str) -> None:
+        form = main_of(await self._pages.ask(PEOPLE[name], "GET", f"{path}?do={act}"))
+        side = "unit" if isinstance(PEOPLE[name], int) else "officer"
+        known = self._fields[f"{path.split('/')[2]}, {unquote_plus(act)}, {side}"]
+        known += [field for field in dict.fromkeys(FIELD.findall(form)) if field not in known]
+
+    def lines(self) -> list[str]:
+        """The list, in the form of the file."""
+        forms = (f"{form}: {' '.join(fields)}" for form, fields in sorted(self._fields.items()))
+        return ["# Buttons", *self._buttons, "", "# Fields", *forms]
+
+
+async def test_an_ordinary_case_shows_only_the_listed_buttons_and_fields(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    """A member reports one breach. It ends in a circular, which nobody contests."""
+    seen = Seen(pages)
+    await seen.at("no report", "/v1/reports", "reporter", "opener")
+    await seen.at("no case", "/v1/violation-cases", "respondent", "opener")
+    allegations = [{**CONDUCT, "citation": "第十三条"}]
+    body = {**SAID, "respondent": office.units[C], "allegations": allegations}
+    report = f"/v1/reports/{(await office.unit(0).post('/v1/reports', body, expect=201))['id']}"
+    await seen.at("report received", report, "reporter", "respondent", "opener")
+    opening = {**SAID, "allegations": [CONDUCT]}
+    opened = await office.officer(5).post(f"{report}/opening", opening, headers=LATEST)
+    await seen.at("report opened", report, "reporter", "opener")
+
+    case = Case(office, f"/v1/violation-cases/{opened['case_id']}")
+    await seen.at("opened", case.path)
+    for step, take in (
+        ("taken on", lambda: case.take(1, "investigator")),
+        ("served", lambda: case.as_officer(1, "service")),
+        ("answered", lambda: case.do(case.unit, "response", HEARD)),
+        ("findings made", lambda: case.as_officer(1, "findings", FINDINGS)),
+        ("heard", lambda: case.do(case.unit, "response", HEARD)),
+        ("before the decider", lambda: case.take(2, "decider")),
+        ("decided", lambda: case.as_officer(2, "decision", DECISION)),
+        ("published", case.publish),
+        ("final", lambda: office.days(20)),
+    ):
+        await take()
+        await seen.at(step, case.path)
+    await seen.at("report answered", report, "reporter", "opener")
+    await seen.at("result", "/v1/case-results/1", "opener")
+    assert seen.lines() == LISTED.read_text().splitlines()

@@ -1,0 +1,236 @@
+"""Cases that other self-regulators have had, retold with invented companies (Art. 22, 23).
+
+The association has two measures. Where another one orders a correction, an audit or a refund, a line with a day stands for it.
+"""
+
+from datetime import date, timedelta
+from typing import Any
+
+from deploy.demo.association import CONDUCT, finding
+from deploy.demo.caller import Caller
+from tests.integration.cases.overview.test_morning_reminders import told
+from tests.support.a_case import DECISION, FINDINGS, HEARD, LATEST, SAID, C, Case
+from tests.support.case_office import CaseOffice
+
+RIVAL, OTHER = 0, 1
+TWO_CLAUSES = [{**CONDUCT, "provision": "art_9"}, CONDUCT]
+
+
+async def complaint(office: CaseOffice, by: Caller, about: int = C, **more: Any) -> str:
+    """The path of a new report."""
+    cited = [{**CONDUCT, "citation": "第十三条"}]
+    body = {**SAID, "respondent": office.units[about], "allegations": cited, **more}
+    return f"/v1/reports/{(await by.post('/v1/reports', body, expect=201))['id']}"
+
+
+async def case_from(office: CaseOffice, report: str, *alleged: Any, about: int = C) -> Case:
+    opening = {**SAID, "allegations": alleged or [CONDUCT]}
+    opened = await office.officer(5).post(f"{report}/opening", opening, headers=LATEST)
+    case = Case(office, f"/v1/violation-cases/{opened['case_id']}")
+    case.unit = office.unit(about)
+    return case
+
+
+async def ruled(case: Case, *found: Any, answer: str = "说明。", **decision: Any) -> Any:
+    """The company answers at once, and the decider publishes. Returns the result."""
+    await case.serve()
+    await case.do(case.unit, "response", {**HEARD, "text": answer})
+    await case.as_officer(1, "findings", {**FINDINGS, "findings": found or [finding(1)]})
+    await case.do(case.unit, "response", HEARD)
+    await case.take(2, "decider")
+    await case.as_officer(2, "decision", {**DECISION, **decision})
+    return await case.publish()
+
+
+def breaches(result: Any) -> list[bool]:
+    return [one["is_breach"] for one in result["findings"]]
+
+
+async def answers(reader: Caller, report: str) -> list[str]:
+    docket = await reader.pages(f"{report}/docket")
+    return [entry["details"]["verdict"] for entry in docket if entry["action"] == "answer"]
+
+
+async def in_days(office: CaseOffice, days: int) -> date:
+    async with office.database.begin() as work:
+        return work.today + timedelta(days=days)
+
+
+async def to_do(caller: Caller) -> list[str]:
+    """The last words of the watched lines in an agenda."""
+    items = (await caller.get("/v1/cases-agenda?mine=true&overdue=true&days=366"))["items"]
+    return [due["title_zh"].split()[-1] for due in items if due["rule"] == "watched_day"]
+
+
+async def check(case: Case, by: Caller, line: int = 0, *, is_done: bool = True) -> None:
+    id = (await by.get(case.path))["watched_days"][line]["id"]
+    await case.do(by, "review", {**SAID, "watched_day": id, "is_done": is_done})
+
+
+async def test_three_of_eight_claims_in_an_advertisement_mislead(office: CaseOffice) -> None:
+    """Two rivals complain about Swift Broadband. The investigator upholds four points, and the decider drops one."""
+    reports = [await complaint(office, office.unit(place)) for place in (RIVAL, OTHER)]
+    claims = [{**CONDUCT, "facts": f"第{number}项宣传。"} for number in range(1, 9)]
+    case = await case_from(office, reports[0], *claims)
+    joining = {**SAID, "case_id": case.id}
+    await office.officer(5).post(f"{reports[1]}/joining", joining, headers=LATEST)
+    found = [finding(number, breach=number <= 4) for number in range(1, 9)]
+    result = await ruled(case, *found, findings=[finding(2, verified=False)])
+    assert breaches(result) == [True, False, True, True, False, False, False, False]
+    for place, report in enumerate(reports):
+        assert await answers(office.unit(place), report) == ["breach"]
+
+
+async def test_a_paper_prints_its_correction_late_and_too_small(office: CaseOffice) -> None:
+    """The Harbour Post must correct a report. It misses the day, and only its second try is good enough."""
+    case, day = await Case.opened(office), await in_days(office, 8)
+    await ruled(case, text=f"报道失实。\n{day} correction")
+    assert await to_do(case.unit) == ["correction"]
+    await told(office, 9)
+    news = await office.announced("cases.matter.updated.v1")
+    assert [event["due_on"] for event in news].count(str(day)) == 3
+    assert (await case.unit.get(case.path))["watched_days"][0]["status"] == "overdue"
+    for is_good in (False, True):
+        await check(case, case.unit)
+        assert await to_do(case.unit) == ["correction"]
+        await check(case, office.officer(2), is_done=is_good)
+    assert await to_do(case.unit) == []
+
+
+async def test_one_of_two_clauses_is_a_breach_after_all(office: CaseOffice) -> None:
+    """Pine Pharma was cleared. The complainant cannot ask for a review, but an officer who agrees with it can reopen."""
+    rival = office.unit(RIVAL)
+    report = await complaint(office, rival)
+    case = await case_from(office, report, *TWO_CLAUSES)
+    cleared = await ruled(case, finding(1, breach=False), finding(2, breach=False), measure=None)
+    assert (cleared["member_id"], breaches(cleared)) == (None, [False, False])
+    await case.do(rival, "reconsideration-request", HEARD, expect=404)
+    await case.as_officer(4, "reopening", {"text": "第二项证据被忽略。"})
+    await case.take(3, "reviewer")
+    upheld = {**DECISION, "outcome": "replaced", "findings": [finding(2)]}
+    assert (await case.as_officer(3, "reconsideration", upheld, 409))["code"] == "not_heard_yet"
+    await case.do(case.unit, "response", HEARD)
+    await case.as_officer(3, "reconsideration", upheld)
+    result = await case.publish(by=3)
+    assert (result["member_id"], breaches(result)) == (office.units[C], [False, True])
+    assert await answers(rival, report) == ["cleared", "breach"]
+
+
+async def test_three_sites_carry_one_story_and_each_gets_its_own_ruling(office: CaseOffice) -> None:
+    """A reader complains about each of them. No site reads the case of another."""
+    reader, sites = office.app.as_("a reader"), {2: True, 3: True, 4: False}
+    for site, is_breach in sites.items():
+        report = await complaint(office, reader, site)
+        case = await case_from(office, report, about=site)
+        measure = "circular" if is_breach else None
+        result = await ruled(case, finding(1, breach=is_breach), measure=measure)
+        assert result["member_id"] == (office.units[site] if is_breach else None)
+        assert await answers(reader, report) == ["breach" if is_breach else "cleared"]
+    for site in sites:
+        assert len(await office.unit(site).pages("/v1/violation-cases")) == 1
+
+
+async def test_an_employee_reports_and_the_company_reports_itself(office: CaseOffice) -> None:
+    """Both are asked and answered. Pine Pharma never learns of its employee."""
+    employee, company = office.app.as_("chen@home.example"), office.unit(C)
+    reports = {author: await complaint(office, author) for author in (employee, company)}
+    for author, report in reports.items():
+        await office.officer(5).post(f"{report}/question", {"text": "有书面记录吗？"})
+        assert (await author.get(report))["next_action"] == "response"
+        proof = await author.post("/v1/documents", content=report.encode(), expect=201)
+        shown = {**SAID, "documents": [{"id": proof["id"], "title": "邮件"}]}
+        await author.post(f"{report}/response", shown)
+    case = await case_from(office, reports[employee])
+    joining = {**SAID, "case_id": case.id}
+    await office.officer(5).post(f"{reports[company]}/joining", joining, headers=LATEST)
+    await ruled(case)
+    for author, report in reports.items():
+        assert await answers(author, report) == ["breach"]
+    mails = await office.announced("cases.matter.reporter_addressed.v1")
+    assert [mail["email"] for mail in mails] == ["chen@home.example"] * 2
+    await company.get(reports[employee], expect=404)
+    assert "chen@" not in str(await company.pages(f"{case.path}/docket"))
+
+
+async def test_a_result_about_a_vexatious_complaint_does_not_name_its_victim(
+    office: CaseOffice,
+) -> None:
+    """Maple Labs complains only to harm a rival, and becomes the respondent itself."""
+    report = await complaint(office, office.unit(C), RIVAL)
+    await office.officer(5).post(f"{report}/refusal", SAID, headers=LATEST)
+    case = await Case.opened(office, source_id=report.rpartition("/")[2])
+    assert (await ruled(case))["member_id"] == office.units[C]
+    named = {"text": {"zh": f"恶意举报{office.units[RIVAL]}。"}}
+    assert (await case.as_officer(2, "addendum", named, 422))["code"] == "names_secret_unit"
+
+
+async def test_one_report_leads_to_cases_against_a_firm_and_its_sister(office: CaseOffice) -> None:
+    """Both Granite companies promise to mend their ways, and are judged on one day."""
+    rival, day = office.unit(RIVAL), await in_days(office, 180)
+    report = await complaint(office, rival)
+    first = await case_from(office, report)
+    second = await Case.opened(office, OTHER, source_id=report.rpartition("/")[2])
+    second.unit = office.unit(OTHER)
+    results = [await ruled(case, answer=f"{day} controls") for case in (first, second)]
+    assert [one["member_id"] for one in results] == [office.units[C], office.units[OTHER]]
+    await check(first, office.officer(1))
+    assert (await to_do(first.unit), await to_do(second.unit)) == ([], ["controls"])
+    await second.unit.get(first.path, expect=404)
+    assert await answers(rival, report) == ["breach"]
+
+
+async def test_a_withdrawn_complaint_clears_nobody(office: CaseOffice) -> None:
+    """Two companies make peace. Members read that the case ended without findings, and no name."""
+    report = await complaint(office, office.unit(RIVAL))
+    case = await case_from(office, report)
+    await case.serve()
+    await office.unit(RIVAL).post(f"{report}/withdrawal", SAID, headers=LATEST)
+    await case.as_officer(2, "discontinuance", {"text": "双方和解。"})
+    result = await case.publish()
+    assert (result["verdict"], result["findings"]) == ("discontinued", [])
+    assert result["member_id"] is None
+
+
+async def test_two_audits_are_watched_long_after_the_case(office: CaseOffice) -> None:
+    """Northlight Medical is audited twice. It fails the first audit, which gets a new day."""
+    case, officer = await Case.opened(office), office.officer(2)
+    first, second, again = [await in_days(office, days) for days in (90, 270, 150)]
+    await ruled(case, text=f"接受审计：\n1. {first} spring\n2. {second} autumn")
+    await office.execute("UPDATE test_clock SET advance = advance + interval '91 days'")
+    id = (await officer.get(case.path))["watched_days"][0]["id"]
+    failed = {"watched_day": id, "is_done": True, "text": f"审计未通过。\n{again} summer"}
+    await case.do(officer, "review", failed)
+    for caller in (case.unit, office.officer(1)):
+        assert await to_do(caller) == ["summer", "autumn"]
+
+
+async def test_three_experts_hear_an_appeal_that_succeeds_in_part(office: CaseOffice) -> None:
+    """Kestrel Domains appeals. The minutes name the panel, and one of them signs."""
+    case = await Case.opened(office, allegations=TWO_CLAUSES)
+    await ruled(case, finding(1), finding(2))
+    await case.do(case.unit, "reconsideration-request", HEARD)
+    await case.take(3, "reviewer")
+    await case.as_officer(3, "session", {"text": "专家组：赵明、钱红、孙立。"})
+    partly = {**SAID, "outcome": "replaced", "findings": [finding(1, breach=False)]}
+    await case.as_officer(3, "reconsideration", partly)
+    result = await case.publish(by=3)
+    assert (result["edition"], breaches(result), result["measure"]) == (
+        2,
+        [False, True],
+        "circular",
+    )
+    assert "钱红" in str(await case.unit.pages(f"{case.path}/docket"))
+
+
+async def test_51_customers_complain_about_one_charge(office: CaseOffice) -> None:
+    """Bluebell Mobile answers once and promises a refund. Each customer gets an answer, and reads no other complaint."""
+    customers = [office.app.as_(f"customer {number}") for number in range(51)]
+    reports = [await complaint(office, customer) for customer in customers]
+    case, officer = await case_from(office, reports[0]), office.officer(5)
+    for report in reports[1:]:
+        await officer.post(f"{report}/joining", {**SAID, "case_id": case.id}, headers=LATEST)
+    await ruled(case, answer=f"{await in_days(office, 30)} refund")
+    assert await to_do(office.officer(1)) == ["refund"]
+    for customer, report in zip(customers, reports, strict=True):
+        assert await answers(customer, report) == ["breach"]
+    await customers[0].get(reports[1], expect=404)

@@ -1,0 +1,111 @@
+"""A backup during operation, restored into new databases."""
+
+import asyncio
+from collections.abc import Sequence
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from pydantic import SecretStr
+from sqlalchemy import text
+
+from deploy.backups.archive import NotEmpty, backup, restore
+from services.membership.register.store.register import _DIGEST
+from shared.db.migrations import upgrade
+from shared.db.roster_check import _ROSTER
+from shared.kernel.actor import Role
+from shared.messaging.memory import MemoryBus
+from shared.service import Part, Service
+from tests.integration.deploy.backups.test_released_backups import FILES, reopened
+from tests.support.eventually import eventually
+from tests.support.postgres import TestPostgres
+from tests.support.suite import running
+from tests.support.world import Who, World, fresh_services, running_world
+
+LOST = text("UPDATE outgoing_events SET published_at = coalesce(published_at, now())")
+"""The broker has the events, and loses them before they are consumed."""
+
+ROSTERS = ("amendments", "cases", "notifications")
+
+
+def on_empty_databases(postgres: TestPostgres, services: Sequence[Service]) -> list[Service]:
+    """The services with new databases that have no tables."""
+    moved = []
+    for service in services:
+        url = SecretStr(postgres.clone("empty", lambda _: None))
+        settings = service.settings.model_copy(update={"database_url": url})
+        moved.append(replace(service, settings=settings))
+    return moved
+
+
+async def digests(world: World) -> dict[str, str | None]:
+    """The digest of the register, and of each roster."""
+    found = {}
+    for service in ("membership", *ROSTERS):
+        async with world.database(service).read() as reading:
+            found[service] = await reading.value(_DIGEST if service == "membership" else _ROSTER)
+    return found
+
+
+async def test_a_backup_during_operation_is_restored_with_equal_rosters(
+    postgres: TestPostgres, tmp_path: Path
+) -> None:
+    """Events that were on their way are lost with the broker. They arrive again after the restoration."""
+    fresh = await asyncio.to_thread(fresh_services, postgres)
+    services = on_empty_databases(postgres, fresh)
+    for service in services:
+        url = service.settings.database_url.get_secret_value()
+        await asyncio.to_thread(upgrade, url, service.migrations)
+    file = tmp_path / "gongyue.zip"
+    async with running_world(services) as world:
+        await world.people()
+        acceding = asyncio.create_task(accede(world, 20))
+        await asyncio.sleep(0.3)
+        await backup(file, services)
+        await acceding
+        then = (await world.as_(Who.PUBLIC).get("/v1/register"))["members_count"]
+    async with running_world(services, parts={Part.API}) as world:
+        world._draw.seed(8)  # other units than before
+        await accede(world, 2)
+        async with world.database("membership").begin() as work:
+            await work.run(LOST)
+        later = tmp_path / "later.zip"
+        await backup(later, services)
+    for saved, count in ((file, None), (later, then + 2)):
+        restored = on_empty_databases(postgres, services)
+        await asyncio.to_thread(restore, saved, restored)
+        async with running_world(restored) as world:
+
+            async def is_equal(world: World = world) -> bool:
+                return len(set((await digests(world)).values())) == 1
+
+            await eventually(is_equal)
+            shown = (await world.as_(Who.PUBLIC).get("/v1/register"))["members_count"]
+            assert shown == count if count else 3 < shown <= then
+    with pytest.raises(NotEmpty):
+        await asyncio.to_thread(restore, file, services)
+
+
+async def accede(world: World, count: int) -> None:
+    """Let new units accede one after the other."""
+    for _ in range(count):
+        await world.member(Who.LEGAL)
+
+
+async def test_a_backup_is_a_recorded_act_and_its_age_a_metric(
+    postgres: TestPostgres, tmp_path: Path
+) -> None:
+    """As long as there was none, the age is that of the association's first act."""
+    membership, *_ = await asyncio.to_thread(reopened, postgres, FILES[0])
+    async with running(membership, MemoryBus(), parts={Part.API}) as app:
+
+        async def days() -> int:
+            shown = await app.as_("operator", Role.OPERATOR).get("/operations/membership/gauges")
+            return int(shown["gauges"]["backup_age_seconds"]) // 86_400
+
+        assert await days() > 200
+        await backup(tmp_path / "gongyue.zip", [membership])
+        assert await days() == 0
+        secretary = app.as_("secretary", Role.SECRETARY)
+        (act,) = (await secretary.get("/operations/membership/acts?resource=/backups"))["items"]
+        assert (act["operation"], act["roles"]) == ("backup", ["operator"])

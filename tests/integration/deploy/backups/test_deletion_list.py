@@ -1,0 +1,168 @@
+"""The list of deletions beside the backups and in the place of a small server, and the last day of a backup."""
+
+import asyncio
+import json
+from collections.abc import AsyncIterator
+from datetime import date, timedelta
+from functools import partial
+from pathlib import Path
+from shutil import copyfile
+from zipfile import ZipFile, ZipInfo
+
+import asyncssh
+import pytest
+from typer.testing import CliRunner
+
+from deploy.backups.backup_file import REVISIONS, day_of, older_than
+from deploy.backups.deletion_list import LIST, add, lines_in, read
+from deploy.cli import app
+from deploy.small import deletions
+from deploy.small.place import Place
+from deploy.small.system import Stop
+from shared.kernel.ids import new_id
+from tests.integration.deploy.backups.test_restore import (
+    COUNT,
+    FILE,
+    Urls,
+    empty,
+    full,
+    restore,
+    value,
+)
+from tests.integration.deploy.docker.test_databases import execute
+
+__all__ = ["empty", "full"]
+
+EMPTIED = "SELECT count(*) FROM particulars WHERE contact_email = ''"
+
+
+def a_line() -> str:
+    return json.dumps({"kind": "application", "id": new_id("app"), "version": 0})
+
+
+def gongyue(*arguments: object) -> str:
+    done = CliRunner().invoke(app, [str(one) for one in arguments])
+    assert done.exit_code == 0, done.output
+    return done.output
+
+
+def test_a_backup_adds_to_the_list_and_no_deletion_is_repeated_twice(
+    full: Urls, tmp_path: Path
+) -> None:
+    url, file, earlier = full["membership"], tmp_path / LIST, a_line()
+    file.write_bytes(f"{earlier}\r\n\r\n".encode("utf-8-sig"))
+    first = "SELECT 'contact', member_id, entered_version, now() FROM particulars LIMIT 1"
+    execute(url, f"INSERT INTO deletions {first}")
+    execute(url, f"INSERT INTO deletions VALUES ('mandate', '{new_id('rep')}', 0, NULL)")
+    (tmp_path / "damaged").mkdir()
+    (tmp_path / "damaged" / LIST).write_text("?")
+    assert f"line 1 of {LIST} is damaged" in gongyue("backup", tmp_path / "damaged" / "new.zip")
+    assert "damaged" not in gongyue("backup", tmp_path / "new.zip")
+    kinds = [json.loads(one)["kind"] for one in lines_in(file) if one]
+    assert kinds == ["application", "contact", "mandate"]
+    assert "repeated: 1" in gongyue("repeat-deletions", file)
+    assert value(url, EMPTIED) == 0, "after a restoration, this version can be another contact"
+    execute(url, "DELETE FROM deletions WHERE kind <> 'application'")
+    assert "repeated: 1" in gongyue("repeat-deletions", file)
+    assert value(url, EMPTIED) == 1
+    assert value(url, "SELECT count(*) FROM deletions WHERE deleted_at IS NULL") == 1
+
+
+def test_a_damaged_list_stops_a_restoration_and_a_missing_one_is_named(
+    empty: Urls, tmp_path: Path
+) -> None:
+    file = copyfile(FILE, tmp_path / "old.zip")
+    (tmp_path / LIST).write_text(f"{a_line()}\n{a_line()[:30]}")
+    refused = restore(file)
+    assert refused.exit_code == 1
+    assert f"Nothing was done: line 2 of {LIST} is damaged" in refused.output
+    assert value(empty["membership"], COUNT) == 0
+    (tmp_path / LIST).unlink()
+    assert f"No {LIST} lies beside the backup" in gongyue("restore", file)
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
+def test_a_list_from_windows_is_read_and_a_backup_completes_one_that_was_cut_off(
+    encoding: str, tmp_path: Path
+) -> None:
+    file, first, second = tmp_path / LIST, a_line(), a_line()
+    file.write_bytes(f"{first}\r\n{second[:-20]}".encode(encoding))
+    add(file, [second])
+    assert (lines_in(file), len(read(file))) == ([first, second], 2)
+
+
+def a_zip(file: Path, day: date, entry: str = REVISIONS) -> Path:
+    with ZipFile(file, "w") as archive:
+        archive.writestr(ZipInfo(entry, (day.year, day.month, day.day, 2, 30, 0)), "{}")
+    return file
+
+
+def test_a_clock_that_jumps_ahead_leaves_the_last_three_backups(tmp_path: Path) -> None:
+    made = [a_zip(tmp_path / f"{9 - day}.zip", date(2026, 5, day)) for day in (1, 2, 3)]
+    assert older_than(30, a_zip(tmp_path / "new.zip", date(2099, 1, 1))) == made[:1]
+
+
+@pytest.mark.usefixtures("full")
+def test_only_old_backups_go_and_only_after_a_new_one_was_made(tmp_path: Path) -> None:
+    gongyue("backup", tmp_path / "first.zip")
+    today = day_of(tmp_path / "first.zip")
+    assert today is not None
+    for name, entry, days in (
+        ("old", REVISIONS, 30),
+        ("young", REVISIONS, 28),
+        ("photos", "a", 99),
+    ):
+        a_zip(tmp_path / f"{name}.zip", today - timedelta(days), entry)
+    failed = CliRunner().invoke(app, ["backup", str(tmp_path / "first.zip"), "--keep-days", "30"])
+    assert failed.exit_code == 1
+    assert (tmp_path / "old.zip").exists()
+    gongyue("backup", tmp_path / "new.zip", "--keep-days", 30)
+    assert {file.stem for file in tmp_path.iterdir()} == {"first", "new", "young", "photos"}
+
+
+class _Keeper(asyncssh.SSHServer):
+    def begin_auth(self, username: str) -> bool:
+        return False
+
+
+@pytest.fixture
+async def place(tmp_path: Path) -> AsyncIterator[Place]:
+    """An SFTP server whose files are in ``away``."""
+    key = asyncssh.generate_private_key("ssh-ed25519")
+    (tmp_path / "away").mkdir()
+    files = partial(asyncssh.SFTPServer, chroot=bytes(tmp_path / "away"))
+    async with asyncssh.listen(
+        "127.0.0.1", 0, server_factory=_Keeper, server_host_keys=[key], sftp_factory=files
+    ) as server:
+        port, public = str(server.get_port()), key.export_public_key().decode()
+        yield Place("127.0.0.1", port, public, "keeper", "secret", "/")
+
+
+async def test_a_new_server_finds_the_lists_of_those_before_it(
+    place: Place, tmp_path: Path
+) -> None:
+    lines = [a_line() for _ in range(3)]
+    for mark, line in zip(("aaaaaa", "bbbbbb", "aaaaaa"), lines, strict=True):
+        add(tmp_path / mark, [line])
+        for _night in range(2):
+            await asyncio.to_thread(deletions.send, tmp_path / mark, place, mark)
+    there = await asyncio.to_thread(place.sizes)
+    assert there.keys() - {".", ".."} == {"deletions-aaaaaa-2.jsonl", "deletions-bbbbbb-1.jsonl"}
+    await asyncio.to_thread(deletions.gather, tmp_path / "new", place)
+    assert sorted(lines_in(tmp_path / "new")) == lines
+
+
+async def test_a_list_that_was_cut_off_gives_what_it_has_and_is_sent_again(
+    place: Place, tmp_path: Path
+) -> None:
+    lines = {mark: [a_line(), a_line()] for mark in ("aaaaaa", "bbbbbb")}
+    for mark, (whole, cut) in lines.items():
+        add(tmp_path / mark, [whole, cut])
+        (tmp_path / "away" / f"deletions-{mark}-2.jsonl").write_text(f"{whole}\n{cut[:30]}")
+    with pytest.raises(Stop, match="line 2 of deletions-"):
+        await asyncio.to_thread(deletions.gather, tmp_path / "new", place)
+    assert sorted(lines_in(tmp_path / "new")) == [whole for whole, _ in lines.values()]
+    for mark in lines:
+        await asyncio.to_thread(deletions.send, tmp_path / mark, place, mark)
+    await asyncio.to_thread(deletions.gather, tmp_path / "new", place)
+    assert len(read(tmp_path / "new")) == 4

@@ -1,0 +1,275 @@
+"""A backup of each released data format opens whole: no stored value is lost, and the association goes on.
+
+``tests/released`` has the files. Their keys are lost, so sealed reports stay sealed, and webhooks need new secrets.
+"""
+
+import asyncio
+import base64
+import json
+import re
+from collections import Counter
+from collections.abc import AsyncIterator, Iterator, Sequence
+from contextlib import asynccontextmanager
+from dataclasses import replace
+from io import BytesIO
+from pathlib import Path
+from zipfile import ZipFile
+
+import pytest
+from pydantic import SecretStr
+from sqlalchemy import text
+
+from deploy import verify
+from deploy.backups.archive import restore
+from deploy.declared import services
+from deploy.demo.caller import Caller, path_of
+from deploy.issuer import DevelopmentIssuer
+from shared.service import ALL_PARTS, Part, Service
+from shared.settings import OWN_ISSUER
+from tests.architecture.source_code import ROOT
+from tests.support.eventually import eventually
+from tests.support.postgres import TestPostgres, connected
+from tests.support.proposal_requests import a_draft
+from tests.support.suite import SUITE
+from tests.support.world import Who, World, running_world
+
+FILES = [ROOT / "tests" / "released" / f"{commit}.zip" for commit in ("aa3fd47", "1e62f0d")]
+COPY_HEADER_BYTES = 19
+CHANGED = {"outgoing_events": {11}, "log_state": {1, 2, 3, 4}}
+"""By table, the places of columns whose values a restoration changes: ``published_at``, and where the public log goes on."""
+
+NO_WEBHOOKS = ALL_PARTS - {Part.WORKERS}
+"""The receivers in a backup are ports of the machine that made it."""
+
+OFFICERS = (
+    *(Who.SECRETARY, Who.REGISTRAR, Who.CASE_OFFICER),
+    *(Who.MEDIATOR, Who.AUTHORITY, Who.OPERATOR),
+)
+MOST = 3
+"""Resources of each list that are also read one by one."""
+
+BREAKS = {  # of the tables of membership
+    "a row is lost": "DELETE FROM bulletins",
+    "a value is changed": "UPDATE particulars SET contact_email = upper(contact_email)",
+    "a column is gone": "ALTER TABLE particulars DROP COLUMN contact_email CASCADE",
+    "a table is gone": "DROP TABLE endings CASCADE",
+}
+
+Rows = Counter[tuple[bytes | None, ...]]
+
+each_file = pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)
+
+
+def reopened(postgres: TestPostgres, file: Path) -> list[Service]:
+    """All services, with new databases that are restored from ``file`` and migrated."""
+    suite = SUITE.model_copy(update={"issuer": OWN_ISSUER})
+
+    def on(service: Service, url: str) -> Service:
+        settings = service.settings.model_copy(update={"database_url": SecretStr(url)})
+        return replace(service, settings=settings, suite=suite)
+
+    def restored(service: Service) -> Service:
+        template = f"{service.name}_{file.stem}"
+        return on(
+            service,
+            postgres.clone(
+                template, lambda url: restore(file, [on(service, url)], other_keys=True)
+            ),
+        )
+
+    return [restored(service) for service in services()]
+
+
+def rows_of(copied: bytes, table: str, width: int | None = None) -> Rows:
+    """The rows in PostgreSQL's binary COPY format, up to ``width`` columns, without values that may change."""
+    file = BytesIO(copied[COPY_HEADER_BYTES:])
+
+    def fields(count: int) -> Iterator[bytes | None]:
+        for place in range(count):
+            size = int.from_bytes(file.read(4), signed=True)
+            value = None if size == -1 else file.read(size)
+            if place not in CHANGED.get(table, ()) and (width is None or place < width):
+                yield value
+
+    rows = Rows()
+    while (count := int.from_bytes(file.read(2), signed=True)) != -1:
+        rows[tuple(fields(count))] += 1
+    return rows
+
+
+def width_of(copied: bytes) -> int:
+    """The number of columns, or -1 if there are no rows."""
+    return int.from_bytes(copied[COPY_HEADER_BYTES:][:2], signed=True)
+
+
+async def lost_from(file: Path, service: Service) -> list[str]:
+    """The tables of ``service`` that lack a row or a value of the file."""
+    lost = []
+    with ZipFile(file) as archive:
+        names = [name for name in archive.namelist() if name.startswith(f"{service.name}/")]
+        assert names
+        async with connected(service.settings.database_url.get_secret_value()) as db:
+            for table in (name.partition("/")[2] for name in names):
+                saved, found = archive.read(f"{service.name}/{table}"), BytesIO()
+                if await db.fetchval("SELECT to_regclass($1) IS NOT NULL", table):
+                    await db.copy_from_table(table, output=found, format="binary")
+                    now = rows_of(found.getvalue(), table, width_of(saved))
+                    if rows_of(saved, table) <= now:
+                        continue
+                lost.append(table)
+    return lost
+
+
+@each_file
+async def test_no_value_of_a_released_backup_is_lost(file: Path, postgres: TestPostgres) -> None:
+    """A table with rows that a migration moves or converts needs a comparison of its own here."""
+    for service in await asyncio.to_thread(reopened, postgres, file):
+        assert await lost_from(file, service) == [], service.name
+
+
+@pytest.mark.parametrize("planted", BREAKS)
+async def test_a_lost_value_is_noticed(planted: str, postgres: TestPostgres) -> None:
+    membership, *_ = await asyncio.to_thread(reopened, postgres, FILES[0])
+    async with connected(membership.settings.database_url.get_secret_value()) as db:
+        await db.execute(BREAKS[planted])
+    assert len(await lost_from(FILES[0], membership)) == 1
+
+
+async def read_everything(world: World, readers: Sequence[Caller]) -> set[str]:
+    """Read all lists, and the first resources of each, as the first of ``readers`` who sees any. Returns what nobody may read."""
+    refused = set()
+    for path in (
+        route.path  # type: ignore[attr-defined]
+        for app in world.apps.values()
+        for router in app.state.service.all_routers()
+        for route in router.routes
+        if "GET" in route.methods and "{" not in route.path  # type: ignore[attr-defined]
+    ):
+        statuses = set()
+        for reader in readers:
+            answer = await reader.ask("GET", path)
+            statuses.add(answer.status_code)
+            assert answer.status_code < 500, f"{path}: {answer.text}"
+            if answer.status_code == 404:
+                continue
+            shown = answer.json() if answer.headers["content-type"] == "application/json" else {}
+            for item in shown.get("items", ())[:MOST]:
+                if "url" in item:
+                    await reader.get(path_of(item))
+            if shown.get("items") != []:
+                break
+        if statuses == {404}:
+            refused.add(path)
+    return refused
+
+
+class Saved:
+    """The values in a backup."""
+
+    def __init__(self, file: Path) -> None:
+        self._archive = ZipFile(file)
+
+    def contains(self, table: str, *values: str | bytes) -> bool:
+        """Whether all ``values`` stand in the rows of ``table``, as text, in JSON or in binary."""
+        rows = self._archive.read(table)
+        forms = [
+            {v} if isinstance(v, bytes) else {v.encode(), json.dumps(v)[1:-1].encode()}
+            for v in values
+        ]
+        return bool(values) and all(any(form in rows for form in known) for known in forms)
+
+    def unit_with_webhooks(self) -> str:
+        """The id of a member whose system receives webhooks. In an example association, it stands in the URL."""
+        found = re.search(
+            rb"http://[^/]+/(mem_\w{32})", self._archive.read("notifications/webhook_endpoints")
+        )
+        assert found
+        return found[1].decode()
+
+
+async def check_the_past(world: World, saved: Saved, unit: Caller, member: str) -> None:
+    """What the API shows stands in the file."""
+    officer, authority = world.as_(Who.SECRETARY), world.as_(Who.AUTHORITY)
+    register = await officer.get("/v1/register")
+    assert saved.contains("membership/register_head", register["register_head"])
+    shown = await unit.get(f"/v1/members/{member}")
+    assert saved.contains("membership/particulars", member, shown["legal_name_zh"])
+    article = await officer.get("/v1/convention/articles/27")
+    assert saved.contains("amendments/versions", article["provisions"][0]["texts"]["zh"])
+    for result in (await unit.get("/v1/case-results"))["items"]:
+        assert saved.contains("cases/results", result["member_id"], result["text_zh"])
+    inbox = (await unit.get("/v1/inbox?limit=200"))["items"]
+    assert saved.contains("notifications/notices", *(notice["id"] for notice in inbox))
+    endpoints = (await unit.get("/v1/webhook-endpoints"))["items"]
+    urls = [endpoint["target_url"] for endpoint in endpoints]
+    assert saved.contains("notifications/webhook_endpoints", *urls)
+    reports = (await authority.get("/v1/oversight-reports"))["items"]
+    sealed = [base64.b64decode(report["sealed"]) for report in reports]
+    assert saved.contains("cases/oversight_reports", *sealed)
+    for proposal in (await officer.get("/v1/proposals"))["items"]:
+        record = await officer.ask("GET", f"{path_of(proposal)}/record", expect=200)
+        holds, lines = verify.run(record.content, seal=proposal["seal"])
+        assert holds, lines
+
+
+async def places_of_events(world: World, service: str) -> list[int]:
+    """The places of all events in the outbox, which are also those of a replay."""
+    async with world.database(service).read() as reading:
+        rows = await reading.rows(text("SELECT position FROM outgoing_events ORDER BY position"))
+    return [row.position for row in rows]
+
+
+async def go_on(world: World, unit: Caller) -> None:
+    """Do something in each service, with a member from the backup and one that accedes now.
+
+    The later events come after those of the backup.
+    """
+    before = {name: await places_of_events(world, name) for name in world.apps}
+    newcomer = await world.member(Who.LEGAL)
+    await world.roster()
+    dispute = {"parties": [newcomer], "text": "对方未经许可使用我单位的数据。"}
+    await unit.post("/v1/disputes", dispute, expect=201)
+    await unit.post("/v1/proposals", await a_draft(world), expect=201)
+    circular = await world.circular("issue")
+    for member in (unit, world.caller(Who.LEGAL, member=newcomer)):
+
+        async def has_it(member: Caller = member) -> bool:
+            inbox = (await member.get("/v1/inbox"))["items"]
+            return circular["url"] in [notice["link"] for notice in inbox]
+
+        await eventually(has_it)
+    for name, places in before.items():
+        after = await places_of_events(world, name)
+        assert [place for place in after if place <= places[-1]] == places, name
+
+
+@asynccontextmanager
+async def running_again(postgres: TestPostgres, file: Path) -> AsyncIterator[World]:
+    """Run the association of ``file``, with its issuer."""
+    restored = await asyncio.to_thread(reopened, postgres, file)
+    issuer = DevelopmentIssuer(None, issuer=OWN_ISSUER, environment="development")
+    async with running_world(restored, parts=NO_WEBHOOKS, issuer=issuer) as world:
+        yield world
+
+
+@each_file
+async def test_a_released_association_is_read_and_goes_on(
+    file: Path, postgres: TestPostgres
+) -> None:
+    saved = Saved(file)
+    member = saved.unit_with_webhooks()
+    async with running_again(postgres, file) as world:
+        unit = world.caller(f"dev:{member}", member=member)
+        await check_the_past(world, saved, unit, member)
+        refused = await read_everything(world, [*map(world.as_, OFFICERS), unit])
+        # The convention was imported, so nobody founded it, and the association keeps no log.
+        assert refused <= {"/v1/founding", "/v1/log", "/v1/officers/self"}
+        await go_on(world, unit)
+
+
+async def test_rows_that_the_code_cannot_read_are_noticed(postgres: TestPostgres) -> None:
+    async with running_again(postgres, FILES[0]) as world:
+        async with world.database("membership").begin() as work:
+            await work.run(text("UPDATE applications SET particulars = '5'"))
+        with pytest.raises(AssertionError, match="/v1/applications"):
+            await read_everything(world, [world.as_(who) for who in OFFICERS])

@@ -1,0 +1,215 @@
+"""The commands ``gongyue backup`` and ``gongyue restore`` when something is wrong: a clear sentence, and nothing half done."""
+
+import asyncio
+import json
+import resource
+import secrets
+import signal
+import subprocess
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+from zipfile import ZipFile
+
+import pytest
+from typer.testing import CliRunner, Result
+
+from deploy.cli import app
+from deploy.declared import services
+from tests.integration.deploy.backups.test_released_backups import FILES, reopened
+from tests.integration.deploy.docker.test_databases import check_protection, execute
+from tests.support.eventually import eventually
+from tests.support.postgres import TestPostgres, connected
+
+FILE = FILES[0]
+NAMES = ("membership", "cases", "amendments", "notifications")
+COUNT = (
+    "SELECT count(*) FROM pg_class WHERE relkind = 'r' AND relnamespace = 'public'::regnamespace"
+)
+
+Urls = dict[str, str]
+
+
+def use(monkeypatch: pytest.MonkeyPatch, urls: Urls) -> None:
+    """Set the services' database URLs."""
+    for name, url in urls.items():
+        monkeypatch.setenv(f"{name.upper()}_DATABASE_URL", url)
+
+
+@pytest.fixture
+def empty(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> Urls:
+    """Databases without tables, which are set for the command."""
+    urls = {name: postgres.clone("empty", lambda _url: None) for name in NAMES}
+    use(monkeypatch, urls)
+    return urls
+
+
+@pytest.fixture
+def full(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> Urls:
+    """The databases of an association, which are set for the command."""
+    restored = reopened(postgres, FILE)
+    urls = {s.name: s.settings.database_url.get_secret_value() for s in restored}
+    use(monkeypatch, urls)
+    return urls
+
+
+def restore(file: Path, *options: str) -> Result:
+    return CliRunner().invoke(app, ["restore", str(file), *options])
+
+
+def value(url: str, query: str) -> int:
+    """The value that ``query`` returns."""
+
+    async def read() -> int:
+        async with connected(url) as db:
+            return int(await db.fetchval(query))
+
+    return asyncio.run(read())
+
+
+@pytest.fixture
+def missing(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+    """Sets URLs of roles and databases that do not exist."""
+    names = {name: f"{name}_{secrets.token_hex(4)}" for name in NAMES}
+    use(monkeypatch, {name: postgres.server.url(own, own) for name, own in names.items()})
+    yield
+    postgres.server.drop_databases(list(names.values()))
+
+
+@pytest.mark.usefixtures("missing")
+def test_an_administrator_needs_no_databases_and_gets_a_protected_history(
+    postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    without = restore(FILE)
+    assert without.exit_code == 1
+    assert "The database of membership cannot be opened" in without.output
+    administrator = postgres.server.url().replace("+asyncpg", "")
+    monkeypatch.setenv("GONGYUE_DATABASE_ADMINISTRATOR_URL", administrator)
+    restored = restore(FILE)
+    assert restored.exit_code == 0, restored.output
+    membership, *_ = services()
+    check_protection(membership)
+    again = restore(FILE)
+    assert again.exit_code == 1
+    assert "is not empty. Restore into new databases" in again.output
+
+
+def test_a_restoration_names_who_is_an_officer_again(
+    postgres: TestPostgres, full: Urls, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    execute(
+        full["membership"],
+        """
+        INSERT INTO officers (id, subject, name, account, roles, version)
+        VALUES ('1', 'i li', '李敏', 'li@a.cn', '{secretary}', 1), ('2', 'i he', '何平', 'he@a.cn', '{}', 2)
+        """,
+    )
+    assert CliRunner().invoke(app, ["backup", str(tmp_path / "new.zip")]).exit_code == 0
+    use(monkeypatch, {name: postgres.clone("empty", lambda _url: None) for name in NAMES})
+    said = restore(tmp_path / "new.zip").output
+    assert "李敏 <li@a.cn>: secretary" in said
+    assert "何平" not in said
+
+
+def test_a_repetition_restores_only_what_is_missing(postgres: TestPostgres, empty: Urls) -> None:
+    as_administrator = postgres.server.url(empty["amendments"].split("?")[0].rpartition("/")[2])
+    execute(as_administrator, "ALTER SCHEMA public OWNER TO postgres")
+    failed = restore(FILE)
+    assert failed.exit_code == 1
+    assert "The restoration of amendments failed, and its database is still empty" in failed.output
+    assert "Restored: " in failed.output
+    assert value(empty["amendments"], COUNT) == 0
+    execute(as_administrator, "ALTER SCHEMA public OWNER TO tester")
+    assert restore(FILE).exit_code == 0
+    assert value(empty["amendments"], "SELECT count(*) FROM proposals") == 3
+    assert value(empty["membership"], "SELECT count(*) FROM members") == 61
+
+
+def damaged(kind: str, folder: Path) -> Path:
+    """A copy of the backup that cannot be restored."""
+    file, content = folder / "damaged.zip", bytearray(FILE.read_bytes())
+    if kind == "incomplete":
+        del content[-1000:]
+    elif kind == "damaged":
+        content[len(content) // 2] ^= 1
+    elif kind == "another file":
+        content = bytearray(b"no backup")
+    file.write_bytes(content)
+    if kind == "a newer release":
+        with ZipFile(file, "w") as archive:
+            archive.writestr("revisions.json", json.dumps(dict.fromkeys(NAMES, "9999")))
+    elif kind == "another archive":
+        with ZipFile(file, "w") as archive:
+            archive.writestr("members.csv", "")
+    return file
+
+
+@pytest.mark.parametrize(
+    ("kind", "sentence"),
+    [
+        ("incomplete", "is incomplete, or no backup"),
+        ("damaged", "is damaged"),
+        ("another file", "is incomplete, or no backup"),
+        ("another archive", "is incomplete, or no backup"),
+        ("a newer release", "is from a newer release of Gongyue"),
+    ],
+)
+def test_a_file_that_cannot_be_restored_changes_nothing(
+    kind: str, sentence: str, empty: Urls, tmp_path: Path
+) -> None:
+    refused = restore(damaged(kind, tmp_path))
+    assert refused.exit_code == 1
+    assert sentence in refused.output
+    assert {value(url, COUNT) for url in empty.values()} == {0}
+
+
+@pytest.mark.usefixtures("full")
+def test_a_backup_overwrites_no_file_and_a_full_disk_leaves_none(tmp_path: Path) -> None:
+    file = tmp_path / "gongyue.zip"
+
+    def fill_disk() -> None:
+        signal.signal(signal.SIGXFSZ, signal.SIG_IGN)
+        resource.setrlimit(resource.RLIMIT_FSIZE, (50_000, 50_000))
+
+    command = [sys.executable, "-m", "deploy.cli", "backup", str(file)]
+    failed = subprocess.run(
+        command, preexec_fn=fill_disk, capture_output=True, text=True, check=False
+    )
+    assert failed.returncode == 1
+    assert failed.stderr.startswith("There is no backup: ")
+    assert "Traceback" not in failed.stderr
+    assert list(tmp_path.iterdir()) == []
+    assert CliRunner().invoke(app, ["backup", str(file)]).exit_code == 0
+    other, killed = tmp_path / "other.zip", tmp_path / "other.zip.part"
+    killed.touch()
+    assert "delete it" in CliRunner().invoke(app, ["backup", str(other)]).output
+    killed.unlink()
+    saved = file.read_bytes()
+    second = CliRunner().invoke(app, ["backup", str(file)])
+    assert second.exit_code == 1
+    assert "The file exists already" in second.output
+    assert list(tmp_path.iterdir()) == [file]
+    assert file.read_bytes() == saved
+
+
+def test_a_backup_says_if_only_a_later_release_can_restore_it(full: Urls, tmp_path: Path) -> None:
+    said = "A later release has migrated these databases"
+    ours, later = tmp_path / "ours.zip", tmp_path / "later.zip"
+    assert said not in CliRunner().invoke(app, ["backup", str(ours)]).output
+    execute(full["cases"], "UPDATE alembic_version SET version_num = '9999'")
+    saved = CliRunner().invoke(app, ["backup", str(later)])
+    assert saved.exit_code == 0
+    assert said in saved.output
+
+
+async def test_an_interrupted_backup_leaves_no_file(full: Urls, tmp_path: Path) -> None:
+    file = tmp_path / "gongyue.zip"
+    async with connected(full["cases"]) as db, db.transaction():
+        await db.execute("LOCK TABLE outgoing_events")  # the backup waits for it
+        command = [sys.executable, "-m", "deploy.cli", "backup", str(file)]
+        process = await asyncio.create_subprocess_exec(*command, stderr=subprocess.DEVNULL)
+        await eventually(lambda: db.fetchval("SELECT count(*) FROM pg_locks WHERE NOT granted"))
+        assert file.with_name("gongyue.zip.part").exists()
+        process.terminate()
+        assert await asyncio.wait_for(process.wait(), 30) != 0
+    assert not any(path.exists() for path in (file, file.with_name("gongyue.zip.part")))

@@ -1,0 +1,179 @@
+"""The databases of a deployment: migrated by an administrator, with a history that the services cannot change."""
+
+import asyncio
+import secrets
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+from shutil import copytree
+
+import asyncpg
+import pytest
+from pydantic import SecretStr
+from sqlalchemy import make_url
+from sqlalchemy.exc import DBAPIError
+from typer.testing import CliRunner
+
+from deploy.cli import app
+from deploy.docker.databases import make_databases, migrate
+from services.membership.service import membership
+from services.membership.settings import MembershipSettings
+from shared.db.work import Database
+from shared.http.server.health import newest_revision
+from shared.service import Service
+from tests.support.postgres import ZONE, TestPostgres, connected
+
+BROKEN = """
+from alembic import op
+revision, down_revision = "9999", "{before}"
+def upgrade():
+    op.execute("ALTER TABLE acts ADD COLUMN reason text")
+    op.execute("SELECT 1 / 0")
+"""
+
+LATER = """
+from alembic import op
+revision, down_revision = "9999", "{before}"
+def upgrade():
+    op.execute("ALTER TABLE acts ADD COLUMN reason text")
+    op.execute("CREATE TABLE later_acts (id text PRIMARY KEY)")
+"""
+
+
+@pytest.fixture(params=["superuser", "role of a managed server"])
+def administrator(request: pytest.FixtureRequest, postgres: TestPostgres) -> str:
+    """The URL of an account that may create roles and databases."""
+    if request.param == "superuser":
+        return postgres.server.url().replace("+asyncpg", "")
+    role = f"administrator_{secrets.token_hex(4)}"
+    execute(postgres.server.url(), f"CREATE ROLE {role} LOGIN CREATEROLE CREATEDB")
+    return postgres.server.url(role=role).replace("+asyncpg", "")
+
+
+@pytest.fixture
+def service(postgres: TestPostgres) -> Iterator[Service]:
+    """Membership with a database that does not exist yet."""
+    name = f"membership_{secrets.token_hex(4)}"
+    url = SecretStr(postgres.server.url(name, name))
+    yield membership(MembershipSettings(database_url=url))
+    postgres.server.drop_databases([name])
+
+
+def execute(url: str, *statements: str) -> None:
+    """Run each statement in a transaction of its own."""
+
+    async def connect() -> None:
+        async with connected(url) as db:
+            for statement in statements:
+                await db.execute(statement)
+
+    asyncio.run(connect())
+
+
+def with_revision(service: Service, revision: str, folder: Path) -> Service:
+    """The service with a further revision."""
+    migrations = folder / "migrations"
+    copytree(service.migrations, migrations)
+    before = newest_revision(service.migrations)
+    (migrations / "versions" / "9999_further.py").write_text(revision.format(before=before))
+    return replace(service, migrations=migrations)
+
+
+async def owners(url: str) -> dict[str, str]:
+    """The owner of each table."""
+    async with connected(url) as db:
+        tables = "SELECT tablename, tableowner FROM pg_tables WHERE schemaname = 'public'"
+        return {row["tablename"]: row["tableowner"] for row in await db.fetch(tables)}
+
+
+def administrator_of(service: Service, administrator: str) -> str:
+    """The URL with which the administrator opens the database of ``service``."""
+    name = make_url(service.settings.database_url.get_secret_value()).database
+    return make_url(administrator).set(database=name).render_as_string(hide_password=False)
+
+
+def check_protection(service: Service) -> None:
+    """Fail if the role of the service can change its history, or nothing at all."""
+    url = service.settings.database_url.get_secret_value()
+    for statement in (
+        "UPDATE register_changes SET head = ''",
+        "DELETE FROM acts",
+        "TRUNCATE acts",
+        "ALTER TABLE acts DROP COLUMN subject",
+        "DROP TABLE acts",
+    ):
+        with pytest.raises(asyncpg.InsufficientPrivilegeError):
+            execute(url, statement)
+    execute(url, "DELETE FROM applications")
+    assert asyncio.run(unprotected(service)) == 0
+
+
+async def unprotected(service: Service) -> int:
+    """What the gauge says, by which operators are warned."""
+    database = Database(service.settings.database_url.get_secret_value(), zone=ZONE)
+    async with database.read() as reading:
+        tables: int = await reading.value(service.all_gauges()["history_unprotected"][1])
+    await database.close()
+    return tables
+
+
+def test_a_service_cannot_change_its_history(service: Service, administrator: str) -> None:
+    for _ in range(2):
+        asyncio.run(make_databases(administrator, [service]))
+        migrate(service, administrator)
+        check_protection(service)
+
+
+def test_a_failed_migration_changes_nothing_and_leaves_the_history_protected(
+    postgres: TestPostgres, service: Service, tmp_path: Path
+) -> None:
+    administrator = postgres.server.url().replace("+asyncpg", "")
+    asyncio.run(make_databases(administrator, [service]))
+    migrate(service, administrator)
+    role = make_url(service.settings.database_url.get_secret_value()).username
+    execute(postgres.server.url(role), f"ALTER TABLE acts OWNER TO {role}")  # by an earlier release
+    assert asyncio.run(unprotected(service)) == 1
+    with pytest.raises(DBAPIError, match="division by zero"):
+        migrate(with_revision(service, BROKEN, tmp_path), administrator)
+    check_protection(service)
+    migrate(service, administrator)
+
+
+def test_databases_of_a_later_release_stay_as_they_are(
+    service: Service, administrator: str, tmp_path: Path
+) -> None:
+    """Only the later release knows which of its new tables are history, too."""
+    url = service.settings.database_url.get_secret_value()
+    asyncio.run(make_databases(administrator, [service]))
+    assert migrate(with_revision(service, LATER, tmp_path), administrator)
+    execute(
+        administrator_of(service, administrator), "ALTER TABLE later_acts OWNER TO CURRENT_USER"
+    )
+    before = asyncio.run(owners(url))
+    assert before["later_acts"] == before["acts"] != before["applications"]
+    asyncio.run(make_databases(administrator, [service]))
+    for given in (administrator, None):
+        assert not migrate(service, given)
+        assert asyncio.run(owners(url)) == before
+    check_protection(service)
+
+
+def test_the_command_names_the_service_that_failed_and_can_be_repeated(
+    postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    names = ("membership", "cases", "amendments", "notifications")
+    urls = {name: postgres.clone("empty", lambda _url: None) for name in names}
+    for name, url in urls.items():
+        monkeypatch.setenv(f"{name.upper()}_DATABASE_URL", url)
+    monkeypatch.setenv("AMENDMENTS_DATABASE_URL", f"{urls['amendments']}0")
+    failed = CliRunner().invoke(app, ["migrate"])
+    assert failed.exit_code == 1
+    assert "The migration of amendments failed" in failed.output
+    assert "Migrated: membership, cases." in failed.output
+    monkeypatch.setenv("AMENDMENTS_DATABASE_URL", urls["amendments"])
+    assert CliRunner().invoke(app, ["migrate"]).exit_code == 0
+    execute(urls["cases"], "UPDATE alembic_version SET version_num = '9999'")
+    again = CliRunner().invoke(app, ["migrate"])
+    assert again.exit_code == 0
+    assert "cases: a later release has migrated it, so nothing was changed\n" in again.output
+    assert "membership\n" in again.output

@@ -1,0 +1,143 @@
+"""Every secret of a deployment can be changed, with the commands of the manual."""
+
+import re
+import shutil
+from collections.abc import Callable, Iterator, Mapping
+from pathlib import Path
+from subprocess import CompletedProcess
+
+import pytest
+from dotenv import dotenv_values
+from pydantic import SecretStr
+
+from deploy.declared import services
+from shared.settings import SuiteSettings
+from tests.architecture.source_code import ROOT
+from tests.integration.deploy.docker.test_compose_file import make_env
+from tests.support.containers import Machine
+
+MANUAL = (ROOT / "docs" / "secrets.md").read_text(encoding="utf-8")
+OF_VOLUMES = re.findall(r"`(docker compose exec [^`]+)`, then `([^`]+)`", MANUAL)
+NEW_SECRETS = "sh deploy/docker/new-secrets"
+OF_ADMINISTRATORS = {"POSTGRES_PASSWORD": "migrate", "RABBITMQ_PASSWORD": "topology"}
+SETTINGS = """\
+GONGYUE_PUBLIC_URL=https://gongyue.association.cn
+GONGYUE_OFFICERS='li@association.cn secretary'
+NOTIFICATIONS_SMTP_URL=smtp://mail.association.cn
+NOTIFICATIONS_MAIL_FROM=office@association.cn
+CASES_AUTHORITY_KEY=5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f
+"""
+
+pytestmark = pytest.mark.timeout(900)
+"""It starts everything: 14 containers, on a machine that may be busy."""
+
+Run = Callable[[str], CompletedProcess[str]]
+
+
+@pytest.fixture(scope="module")
+def checkout(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """A checkout with a complete ``.env``."""
+    folder = tmp_path_factory.mktemp("checkout")
+    for name in ("deploy", "services", "shared"):
+        shutil.copytree(ROOT / name, folder / name, ignore=shutil.ignore_patterns("__pycache__"))
+    shutil.copy(ROOT / "docker-compose.yml", folder)
+    (folder / ".env").write_text(SETTINGS)
+    assert make_env(folder / ".env").returncode == 0
+    return folder
+
+
+@pytest.fixture(scope="module")
+def run(checkout: Path) -> Iterator[Run]:
+    """Runs commands on a machine with PostgreSQL and RabbitMQ. No service has started there yet."""
+    with Machine() as machine:
+
+        def run(command: str) -> CompletedProcess[str]:
+            return machine.run(command, folder=checkout)
+
+        for job in OF_ADMINISTRATORS.values():
+            done = run(f"docker compose run --rm {job}")
+            assert done.returncode == 0, done.stderr
+        yield run
+
+
+def drawn(folder: Path) -> set[str]:
+    """The secrets that ``make-env`` draws."""
+    make_env(folder / "drawn")
+    return dotenv_values(folder / "drawn").keys() - {"COMPOSE_PROFILES"}
+
+
+def test_the_manual_has_a_row_for_every_secret(tmp_path: Path) -> None:
+    settings = {
+        f"{kind.model_config['env_prefix']}{name}".upper()
+        for kind in (SuiteSettings(), *(service.settings for service in services()))
+        for name in type(kind).model_fields
+        if isinstance(getattr(kind, name), SecretStr)
+    }
+    # the passwords in these URLs are settings of their own
+    secrets = {name for name in settings if not name.endswith(("BROKER_URL", "DATABASE_URL"))}
+    assert "NOTIFICATIONS_SMTP_URL" in secrets
+    rows = re.findall(r"^\| [^|`]*`…?([A-Z_]+)` \|", MANUAL, re.M)
+    assert [name for name in secrets | drawn(tmp_path) if not name.endswith(tuple(rows))] == []
+
+
+def test_secrets_are_replaced_also_after_a_failure_half_way(
+    run: Run, checkout: Path, tmp_path: Path
+) -> None:
+    before = dotenv_values(checkout / ".env")
+    run("docker compose stop rabbitmq")
+    assert run(f"{NEW_SECRETS} {' '.join(OF_ADMINISTRATORS)}").returncode
+    half = dotenv_values(checkout / ".env")
+    assert {name for name in half if half[name] != before[name]} == {"POSTGRES_PASSWORD"}
+    run("docker compose up --detach --wait rabbitmq")
+
+    done = run(f"{NEW_SECRETS} && docker compose up --detach --wait")
+    assert done.returncode == 0, done.stderr
+    after = dotenv_values(checkout / ".env")
+    check_replaced(before, after, drawn(tmp_path))
+    for name, job in OF_ADMINISTRATORS.items():
+        again = f"docker compose run --rm --no-deps {job}"
+        refused = run(f"{name}={before[name]} {again}")
+        assert (refused.returncode, f"run: {NEW_SECRETS} {name}" in refused.stderr) == (1, True)
+        assert run(again).returncode == 0
+
+    for exchange, restart in OF_VOLUMES:
+        show = exchange.replace(" rm ", " cat ")
+        old = run(show).stdout
+        assert old
+        assert run(exchange).returncode == run(restart).returncode == 0
+        assert run("docker compose up --detach --wait").returncode == 0
+        assert run(show).stdout not in ("", old)
+    assert len(OF_VOLUMES) == 2
+
+
+def check_replaced(
+    before: Mapping[str, str | None], after: Mapping[str, str | None], secrets: set[str]
+) -> None:
+    """Fail unless all passwords are new, and all new keys stand before the old ones."""
+    assert {name for name in before if after[name] != before[name]} == secrets
+    for name in secrets:
+        new, _, old = str(after[name]).partition(",")
+        assert len(new) in (44, 64)
+        assert old == ("" if name.endswith("PASSWORD") else before[name])
+
+
+def test_only_drawn_secrets_can_be_named(run: Run, checkout: Path) -> None:
+    before = (checkout / ".env").read_bytes()
+    for name in ("GONGYUE_OFFICERS", "'.*PASSWORD'", "CASES_AUTHORITY_KEY"):
+        refused = run(f"{NEW_SECRETS} POSTGRES_PASSWORD {name}")
+        assert (refused.returncode, "is no secret that" in refused.stderr) == (1, True)
+    assert (checkout / ".env").read_bytes() == before
+
+
+def test_servers_of_your_own_keep_their_passwords(tmp_path: Path) -> None:
+    shutil.copytree(ROOT / "deploy" / "docker", tmp_path / "deploy" / "docker")
+    shutil.copy(ROOT / "docker-compose.yml", tmp_path)
+    own = [f"{s.name.upper()}_DATABASE_URL=postgresql+asyncpg://db/{s.name}" for s in services()]
+    file = tmp_path / ".env"
+    file.write_text("\n".join([SETTINGS, *own, "GONGYUE_BROKER_URL=amqps://mq/gongyue"]))
+    assert make_env(file).returncode == 0
+    before = dotenv_values(file)
+    with Machine() as machine:  # its Compose ends at once: this checkout has nothing to build
+        machine.run(NEW_SECRETS, folder=tmp_path)
+    keys = {"CASES_RECEIPT_KEY", "NOTIFICATIONS_LOG_KEYS", "NOTIFICATIONS_WEBHOOK_KEYS"}
+    check_replaced(before, dotenv_values(file), keys)

@@ -1,0 +1,87 @@
+"""The limits of the gateway stop floods, and neither offices nor the pages."""
+
+import asyncio
+from collections import Counter
+
+import httpx
+import pytest
+from starlette.applications import Starlette
+from starlette.requests import Request
+from starlette.responses import Response
+from starlette.routing import Route
+
+from tests.integration.deploy.gateway.test_cache import gateway, one_request_per_second
+
+pytestmark = pytest.mark.asyncio(loop_scope="session")
+
+
+async def answer(request: Request) -> Response:
+    return Response(request.headers.get("x-real-ip", "nobody"))
+
+
+APP = Starlette(routes=[Route("/{path:path}", answer, methods=["GET", "POST"])])
+
+
+def near(configuration: str) -> str:
+    """A strict limit, and this machine counts as a private network."""
+    return one_request_per_second(configuration).replace("10.0.0.0/8", "127.0.0.0/8")
+
+
+def one_sign_in_per_minute(configuration: str) -> str:
+    """A stricter limit for signing in."""
+    return configuration.replace("rate=10r/s", "rate=1r/m").replace("burst=600 ", "")
+
+
+async def statuses(
+    http: httpx.AsyncClient, many: int, method: str = "GET", path: str = "/", **headers: str
+) -> Counter[int]:
+    """The statuses of so many requests, twenty at a time."""
+    places = asyncio.Semaphore(20)
+
+    async def ask() -> int:
+        async with places:
+            return (await http.request(method, path, headers=headers)).status_code
+
+    return Counter(await asyncio.gather(*(ask() for _ in range(many))))
+
+
+async def test_each_visitor_behind_a_load_balancer_has_a_limit_of_their_own() -> None:
+    async with gateway(APP, change=near) as http:
+        for place, balancer in enumerate(("100.64.3.7", "100.127.0.1", "192.168.0.1")):
+            visitors = [f"203.0.{place}.{number}, {balancer}" for number in range(9)]
+            answers = [await http.get("/", headers={"X-Forwarded-For": who}) for who in visitors]
+            assert {answer.status_code for answer in answers} == {200}, balancer
+
+
+async def test_all_people_of_a_meeting_can_sign_in_through_one_address() -> None:
+    async with gateway(APP) as http:
+        assert await statuses(http, 600, "POST", "/issuer/authorize") == {200: 600}
+    async with gateway(APP, change=one_sign_in_per_minute) as http:
+        assert await statuses(http, 5, "POST", "/issuer/authorize") == {200: 1, 429: 4}
+        assert await statuses(http, 5, "GET", "/issuer/authorize") == {200: 5}
+
+
+async def test_the_pages_can_call_the_api_for_everybody() -> None:
+    async with gateway(APP, change=near) as http:
+        assert await statuses(http, 50, Host="gateway:8000") == {200: 50}
+        assert (await statuses(http, 5))[429] > 0
+        visitor = {"Host": "gateway:8000", "X-Forwarded-For": "203.0.113.7"}
+        assert (await statuses(http, 5, **visitor))[429] > 0, "a visitor who writes this name"
+
+
+async def test_only_the_issuer_learns_the_addresses_of_visitors() -> None:
+    forged = {"X-Forwarded-For": "198.51.100.1, 203.0.113.7", "X-Real-IP": "198.51.100.1"}
+    async with gateway(APP, change=lambda text: text.replace("10.0.0.0/8", "127.0.0.0/8")) as http:
+        told = [(await http.get(path, headers=forged)).text for path in ("/issuer/token", "/v1/a")]
+    assert told == ["203.0.113.7", "nobody"]
+
+
+async def test_people_read_a_sentence_and_programs_a_problem() -> None:
+    async with gateway(APP, change=near) as http:
+        await http.get("/")
+        page = await http.get("/", headers={"Accept": "text/html,application/xhtml+xml,*/*;q=0.8"})
+        problem = await http.get("/")
+    assert (page.status_code, page.headers["content-type"]) == (429, "text/html; charset=utf-8")
+    assert "请求过多" in page.text
+    assert "Please try again in a minute" in page.text
+    assert (problem.status_code, problem.json()["status"]) == (429, 429)

@@ -1,0 +1,32 @@
+"""The gateway lets long access tokens pass."""
+
+import pytest
+from starlette.applications import Starlette
+from starlette.requests import Request
+from starlette.responses import Response
+from starlette.routing import Route
+
+from services.portal.sign_in import PIECE, TOKEN_COOKIES
+from tests.integration.deploy.gateway.test_cache import gateway
+
+pytestmark = pytest.mark.asyncio(loop_scope="session")
+
+
+async def signed_in(request: Request) -> Response:
+    """Sets the cookies of the longest token that the API accepts. Returns the number of cookies it got."""
+    response = Response(str(len(request.cookies)))
+    for name in TOKEN_COOKIES:
+        response.set_cookie(name, "a" * PIECE, httponly=True)
+    return response
+
+
+APP = Starlette(routes=[Route("/signed-in", signed_in)])
+
+
+async def test_long_tokens_pass_in_both_directions() -> None:
+    async with gateway(APP) as http:
+        for cookies in ("0", "3"):
+            answer = await http.get("/signed-in")
+            assert (answer.status_code, answer.text) == (200, cookies)
+    async with gateway(APP, change=lambda text: text.replace("proxy_buffer_size", "#")) as http:
+        assert (await http.get("/signed-in")).status_code == 502

@@ -1,0 +1,124 @@
+"""``gongyue webhooks listen --forward-to`` between a server and a program that fail in turn."""
+
+import asyncio
+import json
+import shlex
+import sys
+from collections.abc import Sequence
+from pathlib import Path
+
+import pytest
+from typer.testing import CliRunner, Result
+
+from deploy.cli import app
+from deploy.tools.forwarding import Interruption, token_from
+from tests.support.receiving import Received, Reply, receiving
+
+KEY, SECRET = bytes(24), "whsec_" + "A" * 32
+NEW_TOKEN = shlex.join([sys.executable, "-c", "import secrets; print(secrets.token_hex())"])
+COMMAND = ("webhooks", "listen", "--secret", SECRET, "--token-command", NEW_TOKEN)
+REFUSAL = Reply(403, b'{"detail": "The mandate has ended."}')
+
+
+@pytest.fixture(autouse=True)
+def _in_own_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+def page(number: int) -> Reply:
+    items = [{"id": f"msg_{number}", "body": {"type": "通知"}}]
+    return Reply(200, json.dumps({"items": items, "next": f"whm_{number}"}).encode())
+
+
+async def forwarded(
+    pages: Sequence[Reply], answers: Sequence[Reply], *options: str
+) -> tuple[Result, list[Received], list[Received]]:
+    """Run the command until it ends. Returns its result, and the requests to the server and to the program."""
+    server_says, program_says = iter(pages), iter(answers)
+    async with (
+        receiving(lambda _: next(server_says)) as server,
+        receiving(lambda _: next(program_says)) as program,
+    ):
+        command = [*COMMAND, "--url", server.url(""), "--forward-to", program.url("in"), *options]
+        result = await asyncio.to_thread(CliRunner().invoke, app, command)
+    return result, server.received, program.received
+
+
+async def test_it_keeps_its_place_through_failures_and_an_expired_token() -> None:
+    result, asked, posted = await forwarded(
+        [page(1), Reply(401), Reply(503), page(2), Reply(cut=True), page(3), page(3), REFUSAL],
+        [Reply(), Reply(), Reply(500), Reply()],
+        *("--member", "mem_1"),
+    )
+    assert [request.webhook_id for request in posted] == ["msg_1", "msg_2", "msg_3", "msg_3"]
+    assert all(request.is_signed_with(KEY) for request in posted)
+    assert posted[0].body == '{"type":"通知"}'.encode()
+    assert [request.path.partition("whm_")[2] for request in asked] == ["", *"1112223"]
+    first, expired, *later = (request.headers["authorization"] for request in asked)
+    assert first == expired
+    assert len({first, *later}) == 2
+    assert "mem_1" in asked[0].headers.values()
+    assert "answered 500 to msg_3. Trying again." in result.output
+    assert "The mandate has ended." in result.output
+    assert result.exit_code == 1
+
+
+@pytest.mark.parametrize(
+    ("pages", "answers", "reason"),
+    [
+        ([Reply(401)], [], "answered 401"),
+        ([Reply(200, b"<html>")], [], "without events"),
+        ([page(1)], [Reply(410)], "answered 410"),
+    ],
+)
+async def test_it_ends_if_waiting_does_not_help(
+    pages: list[Reply], answers: list[Reply], reason: str, tmp_path: Path
+) -> None:
+    result, _, _ = await forwarded(pages, answers)
+    assert result.exit_code == 1
+    assert reason in result.output
+    assert not await asyncio.to_thread(lambda: list(tmp_path.iterdir()))
+
+
+@pytest.mark.parametrize(("status", "advice"), [(307, "final address"), (401, "same secret")])
+async def test_it_keeps_the_address_and_says_why_a_program_may_refuse(
+    status: int, advice: str
+) -> None:
+    async with receiving(lambda _: Reply(status)) as program:
+        path = "in/?a=1&b=2"
+        result, _, _ = await forwarded([page(1), REFUSAL], [], "--forward-to", program.url(path))
+    assert [request.path.lstrip("/") for request in program.received] == [path]
+    assert advice in result.output
+
+
+@pytest.mark.parametrize(
+    "wrong",
+    [
+        ("--forward-to", "127.0.0.1:3000"),
+        ("--forward-to", ""),
+        ("--url", "http://"),
+        ("--secret", "my secret"),
+        ("--token-command", " "),
+    ],
+)
+async def test_a_wrong_option_is_named(wrong: tuple[str, str]) -> None:
+    result, asked, _ = await forwarded([], [], *wrong)
+    assert (result.exit_code, asked) == (2, [])
+    assert wrong[0] in result.output
+
+
+@pytest.mark.parametrize(
+    ("command", "fault"),
+    [
+        ("false", Interruption),
+        ("echo Bad Gateway", Interruption),
+        ("""echo '{"error": "temporarily_unavailable"}'""", Interruption),
+        ("""echo '{"error": "invalid_client"}'""", SystemExit),
+        ("./no-such-program", SystemExit),
+    ],
+)
+def test_a_token_command_is_repeated_only_if_it_can_recover(
+    command: str, fault: type[BaseException]
+) -> None:
+    with pytest.raises(fault, match="token command"):
+        token_from(command)

@@ -1,0 +1,184 @@
+"""The example association of ``gongyue up --demo``, used as a visitor does: by its pages and its commands."""
+
+import asyncio
+import json
+import re
+import shutil
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from datetime import datetime, timedelta
+from html import unescape
+from pathlib import Path
+
+import httpx
+import pytest
+from markupsafe import Markup
+
+from deploy import verify
+from deploy.trial.provider import PEOPLE
+from deploy.trial.suite import stored
+from tests.integration.deploy.trial.test_up import execute
+from tests.support.ports import free_port
+from tests.support.reader import main_of
+
+pytestmark = pytest.mark.timeout(600)
+
+CLOSED = timedelta(days=31)
+TASKS = {
+    "member-a": ("Vote: Tell users", "Acknowledgement: ", "copies our product data"),
+    "member-b": ("Acknowledgement: ", "copies our product data"),
+    "applicant": (": Hangzhou Example 1",),
+    "secretary": ("Answer a member: ",),
+    "secretary-2": ("Answer a member: ",),
+    "registrar": ("Hangzhou Example 2",),
+    "registrar-2": ("Waits for a second registrar",),
+    "ballot_officer": ("Open ballot",),
+    "case_officer": ("Their installer",),
+    "case_officer-2": ("Publication: ",),
+    "mediator": ("copies our product data",),
+    "authority": ("Sealed reports without an answer: 1",),
+    "operator": ("receivers of members that fail",),
+}
+
+
+@pytest.fixture
+def data(tmp_path: Path) -> Iterator[Path]:
+    yield tmp_path
+    if (tmp_path / "postgres").is_symlink():  # if the test runs as root
+        shutil.rmtree((tmp_path / "postgres").resolve())
+
+
+def command(data: Path, *options: str) -> list[str]:
+    return [sys.executable, "-u", "-m", "deploy.cli", "up", "--data", str(data), *options]
+
+
+@contextmanager
+def running(data: Path, *options: str, is_killed: bool = False) -> Iterator[httpx.Client]:
+    """A visitor of the running command."""
+    port = free_port()
+    with subprocess.Popen(
+        command(data, "--port", str(port), *options), stdout=subprocess.PIPE, text=True
+    ) as process:
+        try:
+            assert any("Gongyue is running" in line for line in process.stdout or ())
+            url = (data / "url").read_text()
+            with httpx.Client(
+                base_url=url, follow_redirects=True, timeout=60, trust_env=False
+            ) as visitor:
+                yield visitor
+        finally:
+            process.kill() if is_killed else process.terminate()
+            process.communicate()
+
+
+def refusal_of_fresh(data: Path) -> str:
+    ended = subprocess.run(
+        command(data, "--port", "0", "--fresh"), capture_output=True, text=True, check=False
+    )
+    assert ended.returncode == 1
+    return ended.stderr
+
+
+def text_of(page: httpx.Response) -> str:
+    return Markup(main_of(page.raise_for_status())).striptags()
+
+
+def now_in(visitor: httpx.Client) -> datetime:
+    return datetime.fromisoformat(visitor.get("/v1/test-clock").json()["now"])
+
+
+def keep_closed(data: Path) -> None:
+    """What a month does: the last note of the time gets older, and the machine's clock takes the procedure clock along."""
+    mark = data / "postgres" / "pgdata" / "gongyue-example.json"
+    kept = json.loads(mark.read_text())
+    mark.write_text(json.dumps({**kept, "open_at": kept["open_at"] - CLOSED.total_seconds()}))
+    later = f"UPDATE test_clock SET advance = advance + interval '{CLOSED.days} days'"
+    with stored(data) as services:
+        for service in services:
+            asyncio.run(execute(service.settings.database_url.get_secret_value(), later))
+
+
+def everybody_has_a_task(visitor: httpx.Client) -> None:
+    assert TASKS.keys() == {hint for hint, _, _ in PEOPLE}
+    for hint, _, name in PEOPLE:
+        home = visitor.get("/sign-in", params={"login_hint": hint, "to": "/en/"}).text
+        assert re.findall(r'aria-current="true">([^<]+)', home) == [name]
+        waiting = home.partition("Waiting for you")[2].partition("</section>")[0]
+        for task in TASKS[hint]:
+            assert task in Markup(waiting).striptags(), (hint, waiting)
+        for link in re.findall(r'href="([^"]+)"', waiting):
+            visitor.get(unescape(link)).raise_for_status()
+
+
+def the_first_page_has_the_links(visitor: httpx.Client) -> None:
+    for language in ("zh", "en"):
+        visitor.cookies.clear()
+        home = visitor.get(f"/{language}").text
+        links = re.findall(r'href="(/\w+/try/\w+)"', home)
+        assert links == [f"/{language}/try/{name}" for name in ("vote", "application", "recount")]
+        for link, task in zip(
+            links, ('value="for"', "?do=approval", "gongyue verify"), strict=True
+        ):
+            visitor.cookies.clear()
+            page = visitor.get(link)
+            assert page.url.path.startswith(f"/{language}/")
+            assert task in main_of(page)
+    days = re.findall('joined on <time datetime="([^"]+)', home)
+    assert len(days) == 5
+    assert days == sorted(days, reverse=True)
+
+
+def one_vote_decides(visitor: httpx.Client) -> None:
+    ballot = visitor.get("/en/try/vote")
+    assert "Member A" in text_of(visitor.get("/en/mandates"))
+    vote = {"act": f"PUT {ballot.url.path.removeprefix('/en/')}/vote", "choice": "for"}
+    assert 'action="/en/try/close"' in visitor.post(ballot.url.path, data=vote).text
+    foreign = visitor.post("/en/try/close", headers={"Sec-Fetch-Site": "cross-site"})
+    assert foreign.status_code == 403
+    for _ in range(2):
+        assert "45 voted for it; 45 were needed" in text_of(visitor.post("/en/try/close"))
+
+
+def the_recount_holds(visitor: httpx.Client) -> None:
+    found = re.search(r"curl -s (\S+) .*?--seal (\w{64})", text_of(visitor.get("/en/try/recount")))
+    assert found
+    assert verify.run(visitor.get(found[1]).content, seal=found[2])[0]
+
+
+def test_everybody_has_a_task_after_a_month_and_in_a_fresh_example(data: Path) -> None:
+    """One story, because each example takes half a minute."""
+    with running(data, "--demo", is_killed=True) as visitor:
+        assert "is in use by process" in refusal_of_fresh(data)
+        before = now_in(visitor)
+    keep_closed(data)
+    with running(data, "--demo") as visitor:
+        assert before < now_in(visitor) < before + timedelta(minutes=10)
+        everybody_has_a_task(visitor)
+        the_first_page_has_the_links(visitor)
+        the_recount_holds(visitor)
+        authority = {"login_hint": "authority", "to": "/en/oversight-reports"}
+        (key,) = re.findall(r"\.gongyue/([\w/.]+)", visitor.get("/sign-in", params=authority).text)
+        assert (data / key).exists()
+        one_vote_decides(visitor)
+    with running(data, "--fresh") as visitor:
+        everybody_has_a_task(visitor)
+        before = now_in(visitor)
+    keep_closed(data)
+    with running(data) as visitor:  # from here on, people may enter real data
+        assert now_in(visitor) > before + CLOSED
+        assert "Try this" not in visitor.get("/en/").text
+    assert "Nothing was deleted" in refusal_of_fresh(data)
+
+
+def test_a_real_folder_without_members_is_neither_filled_nor_deleted(data: Path) -> None:
+    with running(data) as visitor:
+        visitor.post("/v1/oversight-reports", json={"text": "未回避"}).raise_for_status()
+    assert "Nothing was deleted" in refusal_of_fresh(data)
+    with running(data, "--demo") as visitor:
+        assert visitor.get("/v1/register").json()["members_count"] == 0
+        assert visitor.get("/en/try/vote").url.path == "/en/"
+        visitor.post("/en/try/close")
+        home = visitor.get("/sign-in", params={"login_hint": "authority", "to": "/en/"})
+        assert "Sealed reports without an answer: 1" in text_of(home)

@@ -1,0 +1,160 @@
+"""The command ``gongyue up``, run as a separate process."""
+
+import asyncio
+import os
+import signal
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from pathlib import Path
+
+import httpx
+import pytest
+
+from deploy.issuer import DevelopmentIssuer
+from deploy.oversight import open_report, read_key
+from deploy.trial.suite import AUTHORITY_KEY, stored
+from shared.db.migrations import upgrade
+from shared.kernel.actor import Role
+from shared.settings import OWN_ISSUER
+from tests.support.ports import free_port
+from tests.support.postgres import connected
+
+PATIENCE_SECONDS = 60
+GONGYUE = ("-m", "deploy.cli")
+GONGYUE_UNTIL_TOLD = """
+import gc, sys, threading, uvicorn
+from deploy.cli import main
+
+def stop_the_web_servers():
+    sys.stdin.readline()
+    for thing in gc.get_objects():
+        if type(thing) is uvicorn.Server:
+            thing.should_exit = True
+
+threading.Thread(target=stop_the_web_servers, daemon=True).start()
+main()
+"""
+
+
+@pytest.fixture(scope="module")
+def data(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
+    kept = tmp_path_factory.mktemp("up") / "kept"
+    yield kept
+    server = kept / "postgres"
+    if server.is_symlink():  # the files are in another folder if the test runs as root
+        subprocess.run(["rm", "-rf", server.resolve()], check=True)
+
+
+@contextmanager
+def serving(
+    data: Path, port: int, program: Sequence[str] = GONGYUE
+) -> "Iterator[subprocess.Popen[str]]":
+    """Start the command and wait until the suite is ready. Kills the command after the block."""
+    command = [sys.executable, *program, "up", "--port", str(port), "--data", str(data)]
+    with (
+        (data.parent / "errors").open("w") as errors,
+        subprocess.Popen(
+            command, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, stderr=errors, text=True
+        ) as process,
+    ):
+        try:
+            wait_until(lambda: process.poll() is not None or is_ready(port))
+            assert process.poll() is None
+            yield process
+        finally:
+            process.kill()
+
+
+def wait_until(is_true: Callable[[], bool]) -> None:
+    """Wait for a condition. Fails the test after a minute."""
+    deadline = time.monotonic() + PATIENCE_SECONDS
+    while not is_true():
+        assert time.monotonic() < deadline
+        time.sleep(0.1)
+
+
+def is_ready(port: int) -> bool:
+    """True if the suite is ready."""
+    try:
+        url = f"http://127.0.0.1:{port}/readyz"
+        return httpx.get(url, verify=False, trust_env=False).is_success  # loads no certificates
+    except httpx.TransportError:
+        return False
+
+
+async def execute(url: str, statement: str) -> None:
+    """Run ``statement`` in the database at ``url``."""
+    async with connected(url) as db:
+        await db.execute(statement)
+
+
+def postgres_pid(data: Path) -> int:
+    """Process ID of the PostgreSQL server that the command started."""
+    first, *_ = (data / "postgres" / "pgdata" / "postmaster.pid").read_text().splitlines()
+    return int(first)
+
+
+def test_up_keeps_its_keys_restarts_its_database_and_ends_it_with_sigterm(data: Path) -> None:
+    port = free_port()
+    url = f"http://127.0.0.1:{port}/v1/oversight-reports"
+    with serving(data, port) as process:
+        issuer = DevelopmentIssuer(
+            data / "keys" / "issuer.json", issuer=OWN_ISSUER, environment="development"
+        )
+        token = issuer.token(sub="inspector", roles=[Role.AUTHORITY])
+        with httpx.Client(trust_env=False) as http:
+            assert http.post(url, json={"text": "未回避"}).status_code == 201
+            answer = http.get(url, headers={"Authorization": f"Bearer {token}"})
+        (report,) = answer.json()["items"]
+        key = read_key(data / "keys" / AUTHORITY_KEY)
+        assert open_report(report, key) == ("未回避", [])
+        command = [sys.executable, "-m", "deploy.cli", "up", "--data", str(data)]
+        second = subprocess.run(command, capture_output=True, text=True, check=False)
+        assert second.returncode == 1
+        assert "is in use by process" in second.stderr
+        assert "Traceback" not in second.stderr
+        os.kill(postgres_pid(data), signal.SIGKILL)
+        wait_until(lambda: not is_ready(port))
+        wait_until(lambda: is_ready(port))
+        server = postgres_pid(data)
+        os.kill(server, 0)
+        process.send_signal(signal.SIGTERM)
+        assert process.wait(PATIENCE_SECONDS) == 0
+    with pytest.raises(ProcessLookupError):
+        os.kill(server, 0)
+
+
+def test_up_starts_with_the_data_of_a_later_release(data: Path) -> None:
+    with stored(data, is_new=True) as services:
+        for service in services:
+            url = service.settings.database_url.get_secret_value()
+            upgrade(url, service.migrations)
+            asyncio.run(execute(url, "UPDATE alembic_version SET version_num = '9999'"))
+    with serving(data, free_port()) as process:
+        process.send_signal(signal.SIGTERM)
+        assert process.wait(PATIENCE_SECONDS) == 0
+
+
+def test_up_fails_when_its_web_server_has_stopped(data):
+    with serving(data, free_port(), ["-c", GONGYUE_UNTIL_TOLD]) as process:
+        server = postgres_pid(data)
+        process.communicate("stop\n", timeout=PATIENCE_SECONDS)
+        assert process.returncode == 1
+    errors = (data.parent / "errors").read_text()
+    assert errors.endswith("gongyue ends: its web server has stopped\n")
+    with pytest.raises(ProcessLookupError):
+        os.kill(server, 0)
+
+
+def test_up_fails_when_its_database_cannot_be_started_again(data):
+    version = data / "postgres" / "pgdata" / "PG_VERSION"
+    with serving(data, free_port()) as process:
+        right = version.read_text()
+        version.write_text("99\n")
+        os.kill(postgres_pid(data), signal.SIGKILL)
+        assert process.wait(PATIENCE_SECONDS) == 1
+    version.write_text(right)
+    assert "\ngongyue ends: data folder" in (data.parent / "errors").read_text()

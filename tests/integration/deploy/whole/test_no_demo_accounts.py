@@ -1,0 +1,60 @@
+"""A suite in one process in which people sign in by e-mail is no demonstration."""
+
+import asyncio
+import csv
+import io
+from contextlib import AsyncExitStack
+
+import pytest
+from openpyxl import load_workbook
+
+from deploy.demo.caller import Caller
+from deploy.demo.member_list import invented_member_list
+from deploy.trial.suite import SERVICES, prepare, serving
+from services.membership.imports.domain.columns import REPRESENTATIVE_EMAIL
+from services.portal.sign_in import TOKEN
+from shared.kernel.actor import Role
+from shared.kernel.list_columns import meaning_of
+from tests.support.eventually import eventually
+from tests.support.mailbox import mailbox
+from tests.support.postgres import TestPostgres
+
+
+@pytest.mark.timeout(300)
+async def test_a_list_without_addresses_invents_no_representatives(
+    postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("GONGYUE_OFFICERS", "li@association.example registrar")
+    monkeypatch.setenv("NOTIFICATIONS_MAIL_FROM", "office@association.example")
+    await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
+    async with AsyncExitStack() as stack:
+        mails = await stack.enter_async_context(mailbox())
+        monkeypatch.setenv("NOTIFICATIONS_SMTP_URL", mails.url)
+        suite = await asyncio.to_thread(prepare, postgres.server, port=0, keys=None)
+        await stack.enter_async_context(serving(suite))
+        http = await stack.enter_async_context(suite.client())
+        token = suite.issuer.token(sub="li@association.example", roles=[Role.REGISTRAR])
+        li = Caller(http, token)
+        headers = {"Content-Type": "text/csv"}
+        job = await li.post(
+            "/v1/imports", content=invented_member_list(3), headers=headers, expect=202
+        )
+
+        async def is_done() -> bool:
+            return bool((await li.get(f"/v1/imports/{job['id']}"))["status"] == "done")
+
+        await eventually(is_done)
+        codes = await li.ask("POST", "/v1/claim-codes", {}, expect=201)
+        assert len(list(csv.DictReader(io.StringIO(codes.text)))) == 3
+        form = {"act": "POST claim-codes", "also_again": "on"}
+        codes = await http.post(
+            "/en/claim-codes", data=form, headers={"Cookie": f"{TOKEN}={token}"}
+        )
+        assert codes.headers["content-disposition"].endswith("Access%20codes.csv")
+        letter, _, _ = csv.DictReader(io.StringIO(codes.content.decode("utf-8-sig")))
+        assert [len(group) for group in letter["Access code"].split()] == [4] * 7
+        assert letter["Enter it on this page"].endswith("/en/mandates")
+        for language in ("zh", "en"):
+            empty = load_workbook(io.BytesIO((await http.get(f"/{language}/members.xlsx")).content))
+            (header,) = empty.worksheets[0].values
+            assert meaning_of(str(header[-1])) == REPRESENTATIVE_EMAIL

@@ -1,0 +1,157 @@
+"""PostgreSQL is away for ten minutes while events arrive. None of them is lost or put aside, and their order is kept.
+
+The pauses between the attempts are 300 times shorter than in production, and the broker gives up after 2 deliveries.
+"""
+
+import asyncio
+import shutil
+from datetime import UTC, datetime
+from functools import partial
+
+import pytest
+from sqlalchemy import select, text
+
+from deploy.postgres.server import EmbeddedPostgres
+from shared import workers
+from shared.contracts.base import envelope
+from shared.db.event_tables import poison_messages
+from shared.db.work import Database
+from shared.messaging import ingestor as ingestor_module
+from shared.messaging import rabbit as rabbit_module
+from shared.messaging.bus import Message, PublishResult
+from shared.messaging.handler import Handler
+from shared.messaging.ingestor import Ingestor
+from shared.messaging.rabbit import RabbitBus
+from tests.support.business import EFFECTS, effects
+from tests.support.events import a_numbered_event
+from tests.support.eventually import eventually
+from tests.support.keeping import keeping
+from tests.support.postgres import FLOOR, ZONE, create_tables
+from tests.support.topology import fresh_topology
+from tests.support.worker import BINDINGS, LISTENER, REACTIONS
+
+pytestmark = pytest.mark.rabbit
+
+SOME_DAY = datetime(2026, 3, 10, tzinfo=UTC)
+BEFORE, LAST = 5, 45
+ATTEMPTS = 55
+"""In ten minutes a consumer tries this often, with pauses of up to 15 seconds."""
+RECONNECTIONS = 5
+
+
+class Counting(Ingestor):
+    """Counts the attempts to store messages."""
+
+    attempts = 0
+
+    async def store_and_handle(self, bodies):
+        self.attempts += 1
+        await super().store_and_handle(bodies)
+
+    async def ingest_in_doubt(self, body):
+        self.attempts += 1
+        await super().ingest_in_doubt(body)
+
+
+class Hasty(Counting):
+    """Deliberately wrong: takes a message that comes again for one that crashed a process."""
+
+    def __init__(self, *parts):
+        super().__init__(*parts)
+        self._seen = set()
+
+    async def ingest_in_doubt(self, body):
+        self.attempts += 1
+        if body in self._seen:
+            async with self._database.begin_untimed() as work:
+                await ingestor_module._keep_poison(work, [(body, "it crashed a process")])
+        else:
+            self._seen.add(body)
+            await self.ingest([body])
+
+
+async def _once(store):
+    await store()
+
+
+@pytest.fixture
+async def outage(tmp_path, rabbit, monkeypatch):
+    """Runs the outage with a consumer of the given class. Returns its database, which is back."""
+    monkeypatch.setattr(workers, "FIRST_PAUSE_SECONDS", 0.01)
+    monkeypatch.setattr(workers, "LONGEST_PAUSE_SECONDS", 0.05)
+    server, bus = EmbeddedPostgres(tmp_path / "data", durable=False), RabbitBus(rabbit.url)
+    await asyncio.to_thread(server.start)
+    server.create_database("listener", owner="listener")
+    url = server.url("listener", "listener")
+    await asyncio.to_thread(create_tables, url, FLOOR)
+    database = Database(url, zone=ZONE)
+
+    async def run(kind):
+        async with database.begin() as work:
+            await work.run(text(EFFECTS))
+        await fresh_topology(rabbit.url, [LISTENER], delivery_limit=2)
+        handler = Handler(database, REACTIONS)
+        ingestor = kind(database, handler)
+        consume = partial(RabbitBus(rabbit.url).consume, LISTENER, BINDINGS, ingestor)
+        async with keeping(handler.run):
+            async with keeping(consume):
+                for number in range(1, BEFORE + 1):
+                    await eventually(lambda number=number: _publish(bus, number))
+                await eventually(lambda: _has_effects(database, BEFORE))
+                await asyncio.to_thread(server.stop)
+                for number in range(BEFORE + 1, LAST + 1):
+                    assert await _publish(bus, number)
+            for part in range(1, RECONNECTIONS + 1):
+                async with keeping(consume):
+                    await eventually(
+                        lambda part=part: _tried(ingestor, ATTEMPTS * part // RECONNECTIONS)
+                    )
+            await asyncio.to_thread(server.start)
+            async with keeping(consume):
+                await eventually(lambda: _is_settled(database, LAST))
+        return database
+
+    yield run
+    await bus.close()
+    await database.close()
+    await asyncio.to_thread(server.stop)
+    shutil.rmtree((tmp_path / "data").resolve())  # in another folder if the test runs as root
+
+
+async def test_no_event_is_lost_or_put_aside_in_an_outage_of_the_database(outage):
+    database = await outage(Counting)
+    assert [effect.number for effect in await effects(database)] == [*range(1, LAST + 1)]
+    assert await _put_aside(database) == []
+
+
+async def test_a_consumer_that_takes_failures_for_crashes_loses_events(outage, monkeypatch):
+    """The control: the test above would notice it."""
+    monkeypatch.setattr(rabbit_module, "_insist", _once)
+    assert await _put_aside(await outage(Hasty)) != []
+
+
+async def _publish(bus, number):
+    news = a_numbered_event("thing-1", number)
+    event = envelope(news, id=f"evt_{number:032x}", sequence=number, time=SOME_DAY)
+    return await bus.publish([Message(event.id, event.type, event.to_json())]) == [
+        PublishResult.ACCEPTED
+    ]
+
+
+async def _has_effects(database, count):
+    return len(await effects(database)) == count
+
+
+async def _tried(ingestor, count):
+    return ingestor.attempts >= count
+
+
+async def _put_aside(database):
+    async with database.begin() as work:
+        rows = await work.rows(select(poison_messages).where(poison_messages.c.tries.is_(None)))
+        return [row.reason for row in rows]
+
+
+async def _is_settled(database, count):
+    """All events have arrived, or some were put aside."""
+    return await _has_effects(database, count) or await _put_aside(database)

@@ -1,0 +1,92 @@
+"""While PostgreSQL is stopped, starts or crashes, requests get an answer that says when to repeat them."""
+
+import asyncio
+import shutil
+from collections import Counter
+from contextlib import asynccontextmanager
+
+import pytest
+from pydantic import SecretStr
+
+from deploy.postgres.server import EmbeddedPostgres
+from services.membership.service import membership
+from services.membership.settings import MembershipSettings
+from shared.db.migrations import upgrade
+from shared.http.server.health import readiness
+from shared.messaging.memory import MemoryBus
+from tests.support.eventually import eventually
+from tests.support.suite import SUITE, running
+
+UNKNOWN = "/v1/members/mem_01a29698acb0755187a025916ad46466/withdrawal"
+ALIKE = 4
+WORKING = {"GET 200", "POST 403"}
+AWAY = {"GET 503", "POST 503"}
+
+
+@pytest.fixture
+def server(tmp_path):
+    with EmbeddedPostgres(tmp_path / "data", durable=False) as server:
+        server.create_database("membership", owner="membership")
+        yield server
+    shutil.rmtree((tmp_path / "data").resolve())  # in another folder if the test runs as root
+
+
+@pytest.fixture
+def service(server):
+    """The membership service with its tables, on a server that listens on a Unix socket only."""
+    url = server.url("membership", "membership")
+    service = membership(MembershipSettings(database_url=SecretStr(url)), SUITE)
+    upgrade(url, service.migrations)
+    return service
+
+
+class Callers:
+    """Callers who read and write without a pause."""
+
+    def __init__(self, suite):
+        self._suite = suite
+        self._answers = Counter()
+        self._is_over = False
+
+    @asynccontextmanager
+    async def asking(self):
+        tasks = [asyncio.create_task(self._ask()) for _ in range(ALIKE)]
+        try:
+            yield
+        finally:
+            self._is_over = True
+            outcomes = await asyncio.gather(*tasks, return_exceptions=True)
+        assert outcomes == [None] * ALIKE
+
+    async def get(self, expected):
+        """Wait until all ``expected`` answers have arrived from now on."""
+        self._answers.clear()
+        await eventually(lambda: self._have(expected))
+
+    async def _have(self, expected):
+        assert self._answers.keys() <= WORKING | AWAY
+        return self._answers.keys() >= expected
+
+    async def _ask(self):
+        caller = self._suite.as_("zhang.lei")
+        while not self._is_over:
+            for method, body in (("GET", None), ("POST", {})):
+                path = "/v1/members" if method == "GET" else UNKNOWN
+                answer = await caller.ask(method, path, body)
+                assert answer.status_code != 503 or answer.headers["retry-after"] == "5"
+                self._answers[f"{method} {answer.status_code}"] += 1
+                await asyncio.sleep(0)  # a refusal at once would not let others run
+
+
+async def test_requests_are_answered_with_503_until_the_database_is_back(server, service):
+    async with running(service, MemoryBus()) as suite:
+        callers = Callers(suite)
+        async with callers.asking():
+            for end in (server.kill, server.stop):
+                await callers.get(WORKING)
+                await asyncio.to_thread(end)
+                await callers.get(AWAY)
+                assert (await readiness(suite.app))["database"] == "unavailable"
+                await asyncio.to_thread(server.start)
+                await callers.get(WORKING)
+        assert set((await readiness(suite.app)).values()) == {"ok"}

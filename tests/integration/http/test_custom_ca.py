@@ -1,0 +1,74 @@
+"""Connections to systems whose certificates come from the organisation's own authority (``GONGYUE_CA_FILE``)."""
+
+import asyncio
+import json
+import ssl
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from datetime import UTC, datetime
+from pathlib import Path
+
+import httpx
+import pytest
+
+from services.notifications.mail.outbound import Mailer
+from services.notifications.notices.domain.attempt import AttemptOutcome
+from shared.http.jwks import fetch_key_set
+from shared.settings import SuiteSettings
+from tests.support.certificates import authority, pem
+from tests.support.issuing import KEY_SET
+from tests.support.mailbox import mailbox
+
+EMAIL = b"To: b@unit.example\r\nMessage-ID: <1@office.example>\r\n\r\nx\r\n"
+
+
+@pytest.fixture
+def certificates(tmp_path: Path) -> tuple[ssl.SSLContext, SuiteSettings]:
+    """The context of a server on this machine, and settings with the authority that signed its certificate."""
+    own = authority(tmp_path, datetime.now(UTC))  # noqa: TID251 - TLS checks the machine's clock
+    file = tmp_path / "authority.pem"
+    file.write_text(pem(own.certificate))
+    return own.serving("localhost"), SuiteSettings(ca_file=str(file))
+
+
+@asynccontextmanager
+async def issuer(tls: ssl.SSLContext) -> AsyncIterator[str]:
+    """Serve a key set until the block ends. Yields its URL."""
+    body = json.dumps(KEY_SET).encode()
+
+    async def answer(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        await reader.readuntil(b"\r\n\r\n")
+        writer.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body))
+        writer.close()
+
+    async with await asyncio.start_server(answer, "127.0.0.1", 0, ssl=tls) as server:
+        yield f"https://localhost:{server.sockets[0].getsockname()[1]}/jwks"
+
+
+async def test_the_keys_of_the_issuer_are_fetched(
+    certificates: tuple[ssl.SSLContext, SuiteSettings],
+) -> None:
+    tls, suite = certificates
+    async with issuer(tls) as url:
+        assert json.loads(await fetch_key_set(url, tls=suite.tls())) == KEY_SET
+        with pytest.raises(httpx.ConnectError):
+            await fetch_key_set(url, tls=SuiteSettings().tls())
+
+
+async def test_email_is_sent(certificates: tuple[ssl.SSLContext, SuiteSettings]) -> None:
+    tls, suite = certificates
+    async with mailbox(tls=tls) as box:
+        for settings, outcome in (
+            (suite, AttemptOutcome.DELIVERED),
+            (SuiteSettings(), AttemptOutcome.FAULT),
+        ):
+            mailer = Mailer(box.url, settings.tls())
+            answer = await mailer.send("a@office.example", "b@unit.example", EMAIL)
+            mailer.close()
+            assert answer.outcome is outcome
+
+
+def test_an_empty_file_adds_no_authority(tmp_path: Path) -> None:
+    """``docker-compose.yml`` mounts one if there is no setting."""
+    (tmp_path / "empty.pem").touch()
+    assert SuiteSettings(ca_file=str(tmp_path / "empty.pem")).tls().check_hostname

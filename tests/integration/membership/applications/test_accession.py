@@ -1,0 +1,338 @@
+"""From an application to membership."""
+
+import asyncio
+
+import pytest
+
+from deploy.demo.caller import if_match, path_of
+from shared.contracts.membership import MemberAcceded, RepresentativeAppointed
+from shared.kernel.actor import Role
+from tests.integration.membership.office import DAY, Office, an_application, facts
+
+
+async def test_signing_the_instrument_makes_the_unit_a_member(office: Office) -> None:
+    """Art. 26 and 28."""
+    unit = office.unit()
+    application = await office.apply(unit)
+    assert (application["status"], application["kind"]) == ("submitted", "first")
+    approved = await office.handle(application, "approval")
+    assert (approved["status"], approved["waiting_for"]) == ("approved", "mandate")
+    unit = await office.sign(unit, approved)
+    shown = await office.public.get(unit.path)
+    assert (shown["status"], shown["details"]) == ("member", None)
+    assert shown["member_since"] == (await office.today()).isoformat()
+    register = await office.public.get("/v1/register")
+    assert (register["members_count"], register["register_version"]) == (1, 2)
+    acceded, appointed = await office.announced(MemberAcceded, RepresentativeAppointed)
+    assert acceded.data["application_id"] == application["id"]
+    assert acceded.data["effective_on"] == shown["member_since"]
+    assert appointed.data["subject_sub"] == unit.chair
+    assert appointed.data["scopes"] == ["all"]
+
+
+async def test_a_stranger_cannot_keep_a_company_out(office: Office) -> None:
+    """Anyone can apply in the name of a company. The approval of the right application closes the others."""
+    unit = office.unit()
+    strangers = [office.app.as_(f"stranger {n}") for n in range(3)]
+    squatting = await asyncio.gather(
+        *(s.post("/v1/applications", an_application(unit), expect=201) for s in strangers)
+    )
+    reasons = {"reasons": "The company has not sent this person."}
+    closed = await office.handle(squatting[0], "closing", reasons)
+    assert (closed["status"], closed["closed_because"]) == ("closed", "not_authorised")
+    approved = await office.handle(squatting[1], "approval")  # the registrar was deceived
+    unit = await office.sign(unit, await office.approved(unit))
+    for stranger, application in zip(strangers[1:], [approved, squatting[2]], strict=True):
+        seen = await stranger.get(path_of(application))
+        assert (seen["status"], seen["closed_because"]) == ("closed", "superseded")
+    again = await strangers[0].post("/v1/applications", an_application(unit), expect=409)
+    assert again["code"] == "already_member"
+
+
+async def test_an_approval_that_is_not_signed_lapses(office: Office) -> None:
+    approved = await office.approved(office.unit())
+    assert approved["signature_due_on"] == str(await office.today() + 30 * DAY)
+    await office.advance(30 * DAY)
+    assert (await office.registrar.get(path_of(approved)))["status"] == "approved"
+    await office.advance(DAY)
+    closed = await office.registrar.get(path_of(approved))
+    assert (closed["status"], closed["closed_because"]) == ("closed", "not_signed")
+
+
+async def test_one_person_can_have_fifty_applications_in_progress(office: Office) -> None:
+    anyone = office.app.as_("anyone")
+    for _ in range(50):
+        await anyone.post("/v1/applications", an_application(office.unit()), expect=201)
+    problem = await anyone.post("/v1/applications", an_application(office.unit()), expect=409)
+    assert facts(problem, "most") == ("too_many_applications", 50)
+
+
+async def test_an_applicant_can_answer_what_is_missing(office: Office) -> None:
+    unit = office.unit()
+    returned = await office.handle(
+        await office.apply(unit), "returning", {"missing": ["营业执照副本"]}
+    )
+    mandate = {"name": "李敏", "subject": {"sub": "li.min"}, "valid_from": "2026-01-01T00:00:00Z"}
+    liaison, path = office.liaison(unit), path_of(returned)
+    await liaison.post(f"{path}/mandate", mandate)
+    licence = "licence 2026.pdf"
+    pdf = {"Content-Type": "application/pdf"}
+    add = f"{path}/documents?title={licence}"
+    await liaison.post(add, content=b"%PDF-1.7 licence", headers=pdf, expect=201)
+    await liaison.post(add, content=b"x" * (5 * 1024**2 + 1), headers=pdf, expect=413)
+    (listed,) = (await office.registrar.get(f"{path}/documents"))["items"]
+    assert listed["title"] == licence
+    downloaded = await office.registrar.ask("GET", f"{path}/documents/{listed['id']}", expect=200)
+    assert downloaded.content == b"%PDF-1.7 licence"
+    body = {name: value for name, value in an_application(unit).items() if name != "identifier"}
+    await liaison.post(f"{path}/resubmission", {**body, "remark": "营业执照正在换发。"})
+    seen = await office.registrar.get(path)
+    assert (seen["status"], seen["remark"]) == ("submitted", "营业执照正在换发。")
+    assert [m["subject"]["sub"] for m in seen["entrusted"]] == ["li.min"]
+
+
+async def test_a_subject_that_contains_a_member_id_gets_no_answer_of_that_member(
+    office: Office,
+) -> None:
+    """Stored answers are looked up by caller and key."""
+    unit = await office.member()
+    key = {"Idempotency-Key": "one"}
+    answers = [
+        await caller.ask("POST", "/v1/applications", an_application(office.unit()), headers=key)
+        for caller in (
+            office.acting_for(unit, "li"),
+            office.app.as_(f"li {unit.member_id}"),
+        )
+    ]
+    assert [answer.status_code for answer in answers] == [201, 201]
+
+
+async def test_repeated_idempotency_key_returns_the_first_answer(office: Office) -> None:
+    unit = office.unit()
+    key = {"Idempotency-Key": "one"}
+    liaison = office.liaison(unit)
+    first = await liaison.ask(
+        "POST", "/v1/applications", an_application(unit), headers=key, expect=201
+    )
+    again = await liaison.ask(
+        "POST", "/v1/applications", an_application(unit), headers=key, expect=201
+    )
+    assert again.content == first.content
+    assert again.headers["Idempotency-Replayed"] == "true"
+    for header in ("location", "etag"):
+        assert again.headers[header] == first.headers[header]
+    changed = an_application(unit, accepts_rules=False)
+    other = await liaison.post("/v1/applications", changed, headers=key, expect=422)
+    assert other["code"] == "key_used_differently"
+
+
+async def test_refusal_needs_a_lawful_ground_and_reasons(
+    office: Office,
+) -> None:
+    """Art. 28 names the two lawful grounds."""
+    application = await office.apply(office.unit())
+    for ground in ("too_small", "competes_with_a_member", ""):
+        body = {"ground": ground, "reasons": "We would rather not."}
+        problem = await office.handle(application, "refusal", body, expect=422)
+        assert facts(problem, "lawful_grounds") == (
+            "ground_not_lawful",
+            ["not_a_practitioner", "rules_not_accepted"],
+        )
+    without_reasons = {"ground": "not_a_practitioner", "reasons": "   "}
+    invalid = await office.handle(application, "refusal", without_reasons, expect=422)
+    assert [error["pointer"] for error in invalid["errors"]] == ["/reasons"]
+    assert (await office.registrar.get(path_of(application)))["status"] == "submitted"
+
+
+@pytest.mark.parametrize("ground", ["not_a_practitioner", "rules_not_accepted"])
+async def test_refused_unit_may_apply_again(office: Office, ground: str) -> None:
+    unit = office.unit()
+    application = await office.apply(unit)
+    body = {"ground": ground, "reasons": "It runs a bakery."}
+    refused = await office.handle(application, "refusal", body)
+    assert (refused["status"], refused["ground"]) == ("refused", ground)
+    assert refused["reasons"] == "It runs a bakery."
+    assert (await office.apply(unit))["status"] == "submitted"
+
+
+async def test_application_without_acceptance_of_the_rules_cannot_be_approved(
+    office: Office,
+) -> None:
+    """Accepting the rules is one of the two criteria of Art. 28."""
+    application = await office.apply(office.unit(), accepts_rules=False)
+    problem = await office.handle(application, "approval", expect=409)
+    assert facts(problem, "lawful_ground") == ("rules_not_accepted", "rules_not_accepted")
+    seen = await office.registrar.get(path_of(application))
+    assert seen["allowed_actions"] == ["returning", "refusal", "closing"]
+
+
+async def test_returned_application_lists_what_is_missing_and_can_be_resubmitted(
+    office: Office,
+) -> None:
+    unit = office.unit()
+    application = await office.apply(unit, accepts_rules=False)
+    returned = await office.handle(application, "returning", {"missing": ["承诺书"]})
+    assert (returned["status"], returned["missing"]) == ("returned", ["承诺书"])
+    completed = an_application(unit)
+    del completed["identifier"]
+    resubmitted = await office.liaison(unit).post(f"{path_of(application)}/resubmission", completed)
+    assert (resubmitted["status"], resubmitted["missing"]) == ("submitted", [])
+    assert resubmitted["accepts_rules"] is True
+    await office.member_from(unit, resubmitted)
+
+
+async def test_only_the_applicant_can_retract_and_may_then_apply_again(office: Office) -> None:
+    unit = office.unit()
+    application = await office.apply(unit)
+    problem = await office.chair(unit).post(f"{path_of(application)}/retraction", expect=403)
+    assert problem["code"] == "not_the_applicant"
+    retracted = await office.liaison(unit).post(f"{path_of(application)}/retraction")
+    assert (retracted["status"], retracted["allowed_actions"]) == ("retracted", [])
+    await office.apply(unit)
+
+
+async def test_membership_starts_on_the_day_of_the_signature(
+    office: Office,
+) -> None:
+    unit = office.unit()
+    application = await office.apply(unit)
+    applied_on = await office.today()
+    await office.advance(3 * DAY)
+    approved = await office.handle(application, "approval")
+    await office.advance(4 * DAY)
+    unit = await office.sign(unit, approved)
+    assert (await office.public.get(unit.path))["member_since"] == (
+        await office.today()
+    ).isoformat()
+    before = await office.public.get(f"/v1/register?as_of={applied_on}")
+    assert before["members_count"] == 0
+
+
+async def test_mandate_filed_later_does_not_back_date_the_accession(office: Office) -> None:
+    unit = office.unit()
+    approved = await office.approved(unit)
+    deputy = office.app.as_("deputy")
+    assert (await deputy.post(f"{path_of(approved)}/instrument", expect=404))["code"] == "not_found"
+    problem = await office.liaison(unit).post(f"{path_of(approved)}/instrument", expect=403)
+    assert facts(problem, "waiting_for") == ("not_entitled_to_sign", "mandate")
+    now = await office.now()
+    mandate = {
+        "name": "李敏",
+        "subject": {"sub": "deputy"},
+        "valid_from": (now - 30 * DAY).isoformat(timespec="seconds"),
+        "valid_until": (now + 30 * DAY).isoformat(timespec="seconds"),
+    }
+    await office.liaison(unit).post(f"{path_of(approved)}/mandate", mandate)
+    await office.advance(DAY)
+    signed = await deputy.post(f"{path_of(approved)}/instrument")
+    assert signed["status"] == "acceded"
+    shown = await office.public.get(f"/v1/members/{signed['member_id']}")
+    assert shown["member_since"] == (await office.today()).isoformat()
+    appointed = [e.data["subject_sub"] for e in await office.announced(RepresentativeAppointed)]
+    assert appointed == [unit.chair], "the mandate to sign ended with the signature"
+
+
+async def test_entrusted_representative_can_sign_only_while_the_mandate_is_valid(
+    office: Office,
+) -> None:
+    unit = office.unit()
+    now = await office.now()
+    mandate = {
+        "name": "李敏",
+        "subject": {"sub": "deputy"},
+        "valid_from": (now + DAY).isoformat(timespec="seconds"),
+        "valid_until": (now + 3 * DAY).isoformat(timespec="seconds"),
+    }
+    approved = await office.approved(unit, entrusted=[mandate])
+    deputy, instrument = office.app.as_("deputy"), f"{path_of(approved)}/instrument"
+    assert (await deputy.post(instrument, expect=403))["code"] == "not_entitled_to_sign"
+    assert (await deputy.get(path_of(approved)))["allowed_actions"] == []
+    await office.advance(4 * DAY)
+    assert (await deputy.post(instrument, expect=403))["code"] == "not_entitled_to_sign"
+    renewed = mandate | {"valid_until": (now + 9 * DAY).isoformat(timespec="seconds")}
+    await office.liaison(unit).post(f"{path_of(approved)}/mandate", renewed)
+    assert (await deputy.get(path_of(approved)))["allowed_actions"] == ["instrument"]
+    assert (await deputy.post(instrument))["status"] == "acceded"
+    assert (await deputy.get("/v1/mandates"))["items"] == []
+
+
+async def test_registrar_cannot_handle_an_application_to_which_they_are_a_party(
+    office: Office,
+) -> None:
+    unit = office.unit()
+    application = await office.apply(unit, legal_representative_subject={"sub": "registrar"})
+    seen = await office.registrar.get(path_of(application))
+    assert seen["allowed_actions"] == []
+    problem = await office.handle(application, "approval", expect=403)
+    assert problem["code"] == "handler_is_party"
+    colleague = office.app.as_("colleague", Role.REGISTRAR)
+    approved = await colleague.post(
+        f"{path_of(application)}/approval", headers=if_match(application)
+    )
+    assert approved["status"] == "approved"
+
+
+async def test_approval_needs_the_current_version_of_the_application(office: Office) -> None:
+    """Without If-Match the answer is 428, with an old version 412."""
+    application = await office.apply(office.unit())
+    path = path_of(application)
+    problem = await office.registrar.post(f"{path}/approval", expect=428)
+    assert problem["code"] == "precondition_required"
+    await office.handle(application, "returning", {"missing": ["承诺书"]})
+    stale = await office.handle(application, "approval", expect=412)
+    assert stale["code"] == "outdated"
+
+
+async def test_allowed_actions_depend_on_the_caller(office: Office) -> None:
+    unit = office.unit()
+    application = await office.apply(unit)
+    path = path_of(application)
+    assert application["allowed_actions"] == ["succession", "mandate", "retraction"]
+    assert (await office.chair(unit).get(path))["allowed_actions"] == []
+    assert (await office.registrar.get(path))["allowed_actions"] == [
+        "returning",
+        "approval",
+        "refusal",
+        "closing",
+    ]
+    await office.app.as_("stranger").get(path, expect=404)
+    await office.handle(application, "approval")
+    assert (await office.liaison(unit).get(path))["allowed_actions"] == [
+        "succession",
+        "mandate",
+        "retraction",
+    ]
+    assert (await office.chair(unit).get(path))["allowed_actions"] == ["instrument"]
+    assert (await office.registrar.get(path))["allowed_actions"] == ["closing"]
+
+
+async def test_callers_list_their_own_applications_and_the_registrar_lists_all(
+    office: Office,
+) -> None:
+    unit, other = office.unit(), office.unit()
+    entrusted = {"name": "李敏", "subject": {"sub": "deputy"}, "valid_from": "2026-01-01T00:00:00Z"}
+    mine = await office.apply(unit, entrusted=[entrusted])
+    others = await office.apply(other)
+    for sub in (unit.liaison, unit.chair, "deputy"):
+        assert [a["id"] for a in await office.app.as_(sub).pages("/v1/applications")] == [
+            mine["id"]
+        ]
+    assert await office.app.as_("stranger").pages("/v1/applications") == []
+    seen = await office.registrar.pages("/v1/applications?status=submitted")
+    assert [a["id"] for a in seen] == [others["id"], mine["id"]]
+    await office.public.get("/v1/applications", expect=401)
+
+
+async def test_application_shows_the_review_term_and_its_rule(office: Office) -> None:
+    """The review term is 30 days (Art. 28). The review is overdue from day 31 on."""
+    application = await office.apply(office.unit())
+    assert application["review_basis"] == {
+        "rule": "application.review_term",
+        "article": "28",
+        "rulebook_version": 1,
+    }
+    assert application["review_due_on"] == (await office.today() + 30 * DAY).isoformat()
+    await office.advance(30 * DAY)
+    assert (await office.registrar.get(path_of(application)))["review_overdue"] is False
+    await office.advance(DAY)
+    assert (await office.registrar.get(path_of(application)))["review_overdue"] is True

@@ -1,0 +1,236 @@
+"""Return of a former member: a new period on the same record, without the old mandates."""
+
+from typing import Any
+
+from deploy.demo.caller import if_match, path_of
+from shared.contracts.amendments import ConventionFounded, InitiatingUnit
+from shared.contracts.membership import (
+    ApplicationWaits,
+    MemberAcceded,
+    MemberParticularsChanged,
+    ReturnRequested,
+)
+from shared.kernel.actor import Role
+from shared.kernel.ids import new_id
+from tests.integration.membership.imports.test_imports import a_list
+from tests.integration.membership.office import DAY, Office, deciders, facts, particulars_of
+from tests.integration.membership.test_event_handlers import one_registrar_decides
+from tests.support.suite import ISSUER
+
+
+async def test_returning_unit_gets_a_new_period_on_its_old_record(office: Office) -> None:
+    unit = await office.member()
+    await office.withdraw(unit)
+    left_on = await office.today()
+    await office.advance(40 * DAY)
+    application = await office.apply(unit)
+    assert (application["kind"], application["member_id"]) == ("return", unit.member_id)
+    seen = await office.registrar.get(path_of(application))
+    (period,) = seen["former_membership"]["periods"]
+    assert (period["ending"], period["ended_on"]) == ("withdrawn", left_on.isoformat())
+    assert (await office.chair(unit).get(path_of(application)))["former_membership"] is None
+    back = await office.member_from(unit, application)
+    assert back.member_id == unit.member_id
+    history = await office.public.get(f"{unit.path}/history")
+    assert [p["ended_on"] for p in history["periods"]] == [left_on.isoformat(), None]
+    first, second = await office.announced(MemberAcceded)
+    assert first.data["member_id"] == second.data["member_id"]
+    assert first.data["period_id"] != second.data["period_id"]
+
+
+async def test_plans_of_an_earlier_membership_have_no_effect(office: Office) -> None:
+    """A unit announces a new name, leaves before that day, and comes back under its old name with a new address."""
+    unit = await office.member(office.unit("老字号公司"))
+    today = await office.today()
+    planned = {"legal_name_zh": "新字号公司", "valid_from": f"{today + 30 * DAY}"}
+    headers = if_match(await office.read(unit))
+    await office.chair(unit).ask("PATCH", unit.path, planned, headers=headers, expect=200)
+    await office.withdraw(unit)
+    await office.advance(35 * DAY)
+    (former,) = await office.public.pages("/v1/members?status=ceased")
+    assert former["legal_name_zh"] == "老字号公司"
+    details = particulars_of(unit, contact_email="new@unit.example")
+    await office.member_from(unit, await office.apply(unit, particulars=details))
+    await office.advance(5 * DAY)
+    seen = await office.read(unit)
+    assert seen["legal_name_zh"] == "老字号公司"
+    assert seen["contact"]["contact_email"] == "new@unit.example"
+    for path in (f"{unit.path}/history", "/v1/register/movements", "/v1/bulletins/1"):
+        assert "新字号" not in str(await office.public.get(path)), path
+
+
+async def test_a_plan_goes_on_if_a_cancellation_is_annulled(office: Office) -> None:
+    unit = await office.member(office.unit("老字号公司"))
+    planned = {"legal_name_zh": "新字号公司", "valid_from": f"{await office.today() + 30 * DAY}"}
+    headers = if_match(await office.read(unit))
+    await office.chair(unit).ask("PATCH", unit.path, planned, headers=headers, expect=200)
+    decided = await office.cancel(unit)
+    await office.advance(35 * DAY)
+    await office.tell(office.cases, office.annulment_of(decided, "never_ceased"))
+    await office.advance(DAY)
+    assert (await office.public.get(unit.path))["legal_name_zh"] == "新字号公司"
+    *_, event = await office.announced(MemberParticularsChanged)
+    assert event.data["legal_name_zh"] == "新字号公司"
+
+
+async def test_decider_of_the_cancellation_cannot_handle_the_return(
+    office: Office,
+) -> None:
+    """The application shows the registrar the case that led to the cancellation."""
+    unit = await office.member()
+    decided = await office.cancel(unit, deciders=deciders("registrar", "decider"))
+    application = await office.apply(unit)
+    seen = await office.registrar.get(path_of(application))
+    assert seen["former_membership"]["periods"][0]["ground_case_id"] == decided.case_id
+    assert seen["allowed_actions"] == []
+    bodies: dict[str, Any] = {
+        "approval": None,
+        "returning": {"missing": ["承诺书"]},
+        "refusal": {"ground": "rules_not_accepted", "reasons": "It broke them before."},
+    }
+    for act, body in bodies.items():
+        problem = await office.handle(application, act, body, expect=403)
+        assert problem["code"] == "handler_decided_cancellation"
+    colleague = office.app.as_("colleague", Role.REGISTRAR)
+    assert (await colleague.get(path_of(application)))["allowed_actions"] == [
+        "returning",
+        "approval",
+        "refusal",
+        "closing",
+    ]
+    kept = await colleague.act(application, "approval", expect=409)
+    assert (await office.registrar.agree(kept, expect=403))["code"] == "officer_is_concerned"
+    await office.app.as_("third", Role.REGISTRAR).agree(kept)
+    await office.sign(unit, application)
+    assert (await office.public.get(unit.path))["status"] == "member"
+
+
+async def test_the_last_contact_address_hears_of_a_return_before_it_is_decided(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    await office.withdraw(unit)
+    new = particulars_of(unit, contact_email="x@free.example", legal_representative="王强")
+    application = await office.apply(unit, particulars=new)
+    for _ in range(2):
+        await office.handle(application, "approval", expect=409)
+    (told,) = (event.data for event in await office.announced(ReturnRequested))
+    assert (told["email"], told["legal_representative"]) == ("liaison@unit.example", "王强")
+    assert not told["is_decided"]
+
+
+async def test_a_list_brings_back_a_unit_only_if_one_registrar_is_enough(office: Office) -> None:
+    unit = await office.member()
+    await office.withdraw(unit)
+    file = a_list(unit, acceded_on=f"{await office.today()}")
+    job = await office.import_file(file)
+    (row,) = await office.registrar.pages(f"{path_of(job)}/rows")
+    assert (job["status"], row["reasons"][0]["zh"][:7]) == ("refused", "该单位已经退出")
+    assert await office.announced(ReturnRequested) == []
+    await one_registrar_decides(office)
+    assert (await office.import_file(file))["status"] == "done"
+    (told,) = (event.data for event in await office.announced(ReturnRequested))
+    assert (told["email"], told["is_decided"]) == ("liaison@unit.example", True)
+
+
+async def test_a_founding_gives_no_stranger_a_unit_that_had_left(office: Office) -> None:
+    unit = await office.member()
+    await office.withdraw(unit)
+    named = InitiatingUnit(
+        **particulars_of(unit),
+        identifier=unit.identifier,
+        subject_issuer=ISSUER,
+        subject_sub="stranger",
+    )
+    founded = ConventionFounded(
+        convention_id=new_id("cnv"), valid_on=await office.today(), initiating_units=[named]
+    )
+    (event,) = await office.tell(office.amendments, founded)
+    assert (await office.status_of(event))[1] is None
+    assert (await office.read(unit))["status"] == "ceased"
+    (made,) = await office.app.as_("stranger").pages("/v1/applications")
+    assert (made["kind"], made["status"]) == ("return", "submitted")
+    told = await office.announced(ApplicationWaits)
+    assert made["id"] in str(told[-1])
+
+
+async def test_an_application_ends_if_a_correction_gives_its_identifier_to_a_member(
+    office: Office,
+) -> None:
+    """Else its applicant could sign when that member has left, and get its record."""
+    await one_registrar_decides(office)
+    member, other = await office.member(), office.unit()
+    approved = await office.approved(other)
+    right = {"identifier": other.identifier, "evidence": "营业执照"}
+    await office.registrar.act(await office.read(member), "correction", right)
+    assert (await office.registrar.get(path_of(approved)))["status"] == "closed"
+
+
+async def test_old_mandates_stay_ended_after_a_return(office: Office) -> None:
+    unit = await office.member()
+    chair = office.chair(unit)
+    await chair.post(
+        f"{unit.path}/representatives",
+        {"kind": "entrusted", "name": "李敏", "subject": {"sub": "deputy"}, "scopes": ["all"]},
+        expect=201,
+    )
+    await office.withdraw(unit)
+    new_chair = {"legal_representative_subject": {"sub": "new.chair"}}
+    application = await office.approved(unit, **new_chair)
+    await office.app.as_("new.chair").post(f"{path_of(application)}/instrument")
+    listed = f"{unit.path}/representatives"
+    for sub in (unit.chair, "deputy"):
+        problem = await office.acting_for(unit, sub).get(listed, expect=403)
+        assert problem["code"] == "no_mandate"
+        problem = await office.acting_for(unit, sub).post(f"{unit.path}/withdrawal", {}, expect=403)
+        assert problem["code"] == "no_mandate"
+    shown = await office.acting_for(unit, "new.chair").get(listed)
+    assert [(r["subject"]["sub"], r["status"]) for r in shown["items"]] == [
+        (unit.chair, "ended"),
+        ("deputy", "ended"),
+        ("new.chair", "valid"),
+    ]
+
+
+async def test_claim_code_of_the_earlier_membership_does_not_work_after_a_return(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    issued = await office.registrar.post(
+        f"{unit.path}/claim-code", {"reasons": "The chair has died."}, expect=201
+    )
+    await office.withdraw(unit)
+    back = await office.member(unit)
+    claim = {"code": issued["code"], "name": "王强"}
+    problem = await office.app.as_("claimer").post("/v1/claims", claim, expect=409)
+    assert facts(problem, "reason") == ("claim_code_not_valid", "superseded")
+    shown = await office.chair(back).get(f"{unit.path}/representatives")
+    assert [r["status"] for r in shown["items"]] == ["ended", "valid"]
+
+
+async def test_register_of_a_past_day_keeps_the_name_from_before_the_return(office: Office) -> None:
+    unit = await office.member(office.unit("旧名有限公司"))
+    joined_on = await office.today()
+    await office.withdraw(unit)
+    await office.advance(3 * DAY)
+    renamed = particulars_of(unit, legal_name_zh="新名有限公司")
+    await office.member(unit, particulars=renamed)
+    await office.advance(DAY)
+    assert (await office.public.get(unit.path))["legal_name_zh"] == "新名有限公司"
+    then = await office.public.pages(f"/v1/members?as_of={joined_on}&status=ceased")
+    assert [m["legal_name_zh"] for m in then] == ["旧名有限公司"]
+
+
+async def test_movements_of_one_day_each_show_the_name_at_that_time(
+    office: Office,
+) -> None:
+    unit = await office.member(office.unit("旧名有限公司"))
+    await office.withdraw(unit)
+    await office.member(unit, particulars=particulars_of(unit, legal_name_zh="新名有限公司"))
+    movements = await office.public.pages("/v1/register/movements")
+    assert [(m["kind"], m["legal_name_zh"]) for m in movements] == [
+        ("joined", "旧名有限公司"),
+        ("ceased", "旧名有限公司"),
+        ("joined", "新名有限公司"),
+    ]
+    assert (await office.public.get("/v1/register"))["members_count"] == 1

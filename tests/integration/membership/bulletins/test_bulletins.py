@@ -1,0 +1,243 @@
+"""Bulletins: published when their month ends, never changed, corrected by errata; in JSON, CSV and Atom."""
+
+import asyncio
+import csv
+import io
+from datetime import date, datetime, timedelta
+from itertools import pairwise
+
+from deploy.demo.caller import if_match
+from services.membership.reactions import REACTIONS
+from shared.contracts.base import envelope
+from shared.contracts.membership import BulletinPublished
+from shared.contracts.notifications import LogSigned
+from shared.kernel.actor import TOKEN_ROLES, Role
+from shared.kernel.ids import new_id
+from shared.kernel.terms import start_of
+from tests.integration.membership.office import DAY, Json, Office, Unit
+from tests.support.parts import hear
+from tests.support.postgres import ZONE
+
+
+def next_month(day: date) -> date:
+    """The first day of the next month."""
+    return (day.replace(day=1) + 32 * DAY).replace(day=1)
+
+
+async def advance_to_next_month(office: Office) -> date:
+    """Advance procedure time to the first instant of the next month. Returns the day."""
+    first = next_month(await office.today())
+    await office.clock.advance_to(start_of(first, ZONE))
+    return first
+
+
+async def rename(office: Office, unit: Unit, name: str) -> None:
+    """Change the unit's name, valid from today."""
+    seen = await office.read(unit)
+    await office.chair(unit).ask(
+        "PATCH", unit.path, {"legal_name_zh": name}, headers=if_match(seen), expect=200
+    )
+
+
+async def edition(office: Office, number: int) -> Json:
+    """An edition as the public reads it."""
+    shown: Json = await office.public.get(f"/v1/bulletins/{number}")
+    return shown
+
+
+async def test_edition_is_published_when_its_month_ends(office: Office) -> None:
+    staying, leaving = await office.member(office.unit("甲公司")), await office.member()
+    await rename(office, staying, "乙公司")
+    await office.withdraw(leaving)
+    started_on = await office.today()
+    assert (await office.public.get("/v1/bulletins"))["items"] == []
+    first = await advance_to_next_month(office)
+    (summary,) = (await office.public.get("/v1/bulletins"))["items"]
+    assert (summary["number"], summary["erratum_of"]) == (1, None)
+    assert summary["from_day"] == started_on.replace(day=1).isoformat()
+    assert summary["to_day"] == (first - DAY).isoformat()
+    counted = ("members_count", "joined_count", "ceased_count", "renamed_count")
+    assert [summary[name] for name in counted] == [1, 2, 1, 1]
+    published_at = datetime.fromisoformat(summary["published_at"])
+    assert timedelta() <= published_at - start_of(first, ZONE) < timedelta(minutes=1)
+    whole = await edition(office, 1)
+    assert [(m["kind"], m["legal_name_zh"], m["former_name_zh"]) for m in whole["movements"]] == [
+        ("joined", "乙公司", None),
+        ("joined", leaving.name, None),
+        ("renamed", "乙公司", "甲公司"),
+        ("ceased", leaving.name, None),
+    ]
+    (event,) = await office.announced(BulletinPublished)
+    assert event.data["bulletin_id"] == summary["id"]
+    assert [event.data[name] for name in counted[:3]] == [1, 2, 1]
+    assert event.data["register_head"] == summary["register_head"]
+
+
+async def test_an_edition_has_the_newest_checkpoint_of_the_public_log(office: Office) -> None:
+    """So whoever keeps an edition can show that the log was rewritten."""
+    await office.member()
+    signed = [
+        envelope(
+            LogSigned(name="log/1", checkpoint=checkpoint),
+            id=new_id("evt"),
+            sequence=number,
+            time=await office.now(),
+        )
+        for number, checkpoint in enumerate(("old", "new"), start=1)
+    ]
+    await hear(office.database, REACTIONS, signed)
+    await advance_to_next_month(office)
+    assert (await edition(office, 1))["checkpoint"] == "new"
+
+
+async def test_a_change_that_is_entered_late_appears_in_the_next_edition(office: Office) -> None:
+    unit = await office.member(office.unit("甲公司"))
+    renamed_on = await office.today()
+    await advance_to_next_month(office)
+    seen = await office.read(unit)
+    late = {"legal_name_zh": "乙公司", "valid_from": renamed_on.isoformat()}
+    await office.chair(unit).ask("PATCH", unit.path, late, headers=if_match(seen), expect=200)
+    for _ in range(2):
+        await advance_to_next_month(office)
+    (movement,) = (await edition(office, 2))["movements"]
+    assert (movement["kind"], movement["is_late"]) == ("renamed", True)
+    assert movement["on"] == renamed_on.isoformat()
+    assert (await edition(office, 3))["movements"] == []
+
+
+async def test_names_that_never_became_valid_are_printed_nowhere(office: Office) -> None:
+    """A planned name had a typing error, which was corrected before its day. Another plan was called off."""
+    unit, other = await office.member(office.unit("甲公司")), await office.member()
+    planned = await office.today() + 2 * DAY
+    for member, name in (
+        (unit, "乙公可"),
+        (unit, "乙公司"),
+        (other, "丁公司"),
+        (other, other.name),
+    ):
+        body = {"legal_name_zh": name, "valid_from": f"{planned}"}
+        headers = if_match(await office.read(member))
+        await office.chair(member).ask("PATCH", member.path, body, headers=headers, expect=200)
+    assert "乙公" not in str(await office.public.get(f"{unit.path}/history"))
+    await advance_to_next_month(office)
+    renamed = [m for m in (await edition(office, 1))["movements"] if m["kind"] == "renamed"]
+    assert [(m["legal_name_zh"], m["former_name_zh"]) for m in renamed] == [("乙公司", "甲公司")]
+    shown = [
+        await office.public.get(f"{unit.path}/history"),
+        await office.public.get(f"{other.path}/history"),
+        await office.public.get("/v1/register/movements"),
+    ]
+    assert "乙公可" not in str(shown)
+    assert "丁公司" not in str(shown)
+    assert str(shown).count("'乙公司'") == 2
+
+
+async def test_missed_editions_are_published_later_in_order(office: Office) -> None:
+    await office.member()
+    start = await office.today()
+    later = start + 100 * DAY
+    await office.skip(100 * DAY)
+    assert await office.run_timer("publish_bulletins") == 3 + (
+        next_month(next_month(next_month(next_month(start)))) <= later
+    )
+    events = await office.announced(BulletinPublished)
+    assert [e.data["number"] for e in events] == list(range(1, len(events) + 1))
+    days = [(e.data["from_day"], e.data["to_day"]) for e in events]
+    for (_, before), (after, _) in pairwise(days):
+        assert date.fromisoformat(after) == date.fromisoformat(before) + DAY
+    assert [e.data["joined_count"] for e in events] == [1] + [0] * (len(events) - 1)
+    assert await office.run_timer("publish_bulletins") == 0
+
+
+async def test_advancing_the_clock_publishes_every_later_edition_on_time(office: Office) -> None:
+    """The test clock moves from one due instant to the next, also after an edition was missed."""
+    await office.member()
+    await office.skip(40 * DAY)
+    resumed_at = await office.now()
+    await office.advance(70 * DAY)
+    on_time = 0
+    for event in await office.announced(BulletinPublished):
+        due = start_of(date.fromisoformat(event.data["to_day"]) + DAY, ZONE)
+        if due > resumed_at:
+            assert event.time - due < timedelta(minutes=1)
+            on_time += 1
+    assert on_time >= 2
+
+
+async def test_concurrent_workers_publish_each_edition_once(office: Office) -> None:
+    await office.member()
+    await office.skip(40 * DAY)
+    await asyncio.gather(*(office.run_timer("publish_bulletins") for _ in range(3)))
+    events = await office.announced(BulletinPublished)
+    assert [e.data["number"] for e in events] == list(range(1, len(events) + 1))
+    assert len({e.data["from_day"] for e in events}) == len(events)
+
+
+async def test_erratum_is_a_new_edition_and_leaves_the_old_one_unchanged(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    await advance_to_next_month(office)
+    before = await edition(office, 1)
+    await rename(office, unit, "新名公司")
+    await office.withdraw(unit)
+    body = {"correction_zh": "第一行名称应为……", "correction_en": "Line 1 should read …"}
+    erratum = await office.registrar.post("/v1/bulletins/1/errata", body, expect=201)
+    assert (erratum["number"], erratum["erratum_of"]) == (2, 1)
+    assert (erratum["from_day"], erratum["to_day"]) == (before["from_day"], before["to_day"])
+    assert erratum["correction"] == {"zh": "第一行名称应为……", "en": "Line 1 should read …"}
+    of_erratum = await office.registrar.post("/v1/bulletins/2/errata", body, expect=201)
+    assert (of_erratum["number"], of_erratum["erratum_of"]) == (3, 1)
+    assert await edition(office, 1) == before | {"errata": [2, 3]}
+    assert await edition(office, 2) == erratum | {"errata": [3]}
+    listed = (await office.public.get("/v1/bulletins"))["items"]
+    assert [b["number"] for b in listed] == [3, 2, 1]
+    assert [e.data["erratum_of"] for e in await office.announced(BulletinPublished)] == [None, 1, 1]
+    await advance_to_next_month(office)
+    assert (await edition(office, 4))["erratum_of"] is None
+
+
+async def test_concurrent_errata_get_different_numbers(office: Office) -> None:
+    await office.member()
+    await advance_to_next_month(office)
+    body = {"correction_zh": "更正", "correction_en": "Correction"}
+    published = await asyncio.gather(
+        *(office.registrar.post("/v1/bulletins/1/errata", body, expect=201) for _ in range(4))
+    )
+    assert sorted(erratum["number"] for erratum in published) == [2, 3, 4, 5]
+
+
+async def test_only_the_registrar_can_correct_and_only_a_published_edition(office: Office) -> None:
+    await office.member()
+    await advance_to_next_month(office)
+    body = {"correction_zh": "更正", "correction_en": "Correction"}
+    problem = await office.registrar.post("/v1/bulletins/2/errata", body, expect=404)
+    assert problem["code"] == "edition_unknown"
+    assert (await office.public.get("/v1/bulletins/2", expect=404))["code"] == "edition_unknown"
+    for role in sorted(TOKEN_ROLES - {Role.REGISTRAR}):
+        caller = office.app.as_("someone", role)
+        refused = await caller.post("/v1/bulletins/1/errata", body, expect=403)
+        assert refused["code"] == "role_missing"
+    await office.public.post("/v1/bulletins/1/errata", body, expect=401)
+
+
+async def test_csv_escapes_cells_that_start_like_formulas(office: Office) -> None:
+    unit = await office.member()
+    insert_formulas = "UPDATE particulars SET legal_name_en = '=1+1', legal_name_zh = '＠甲'"
+    await office.execute(insert_formulas)
+    await advance_to_next_month(office)
+    answer = await office.public.ask(
+        "GET", "/v1/bulletins/1", headers={"Accept": "text/csv"}, expect=200
+    )
+    assert answer.headers["content-type"] == "text/csv; charset=utf-8"
+    assert answer.headers["vary"] == "Accept, Authorization"
+    (row,) = csv.DictReader(io.StringIO(answer.text))
+    assert (row["kind"], row["member_id"]) == ("joined", unit.member_id)
+    assert (row["legal_name_en"], row["legal_name_zh"]) == ("'=1+1", "'＠甲")
+    assert row["former_name_zh"] == ""
+    assert (await edition(office, 1))["movements"][0]["legal_name_en"] == "=1+1"
+
+
+async def test_no_edition_is_published_before_the_first_member(office: Office) -> None:
+    await office.advance(70 * DAY)
+    assert (await office.public.get("/v1/bulletins"))["items"] == []

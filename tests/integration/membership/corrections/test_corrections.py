@@ -1,0 +1,81 @@
+"""The errors of an imported list are put right by two registrars, in the register, in bulletins and in the other services."""
+
+import csv
+import io
+
+from deploy.demo.caller import if_match
+from deploy.demo.member_list import invented_member_list
+from shared.contracts.membership import MemberAcceded, MemberRecordChanged
+from shared.kernel.actor import Role
+from tests.integration.membership.bulletins.test_bulletins import advance_to_next_month, edition
+from tests.integration.membership.office import DAY, Office, facts
+
+EVIDENCE = {"evidence": "入会登记表〔2014〕第 31 号"}
+
+
+async def test_a_wrong_day_of_a_list_is_put_right_with_an_erratum(office: Office) -> None:
+    """The list named yesterday, so a bulletin had the day."""
+    wrong = await office.today()
+    rows = list(csv.reader(io.StringIO(invented_member_list(1).decode("utf-8-sig"))))
+    rows[1][rows[0].index("acceded_on")] = wrong.isoformat()
+    file = io.StringIO()
+    csv.writer(file).writerows(rows)
+    await office.import_file(file.getvalue().encode())
+    (unit,) = await office.registrar.pages("/v1/members")
+    path, right = f"/v1/members/{unit['id']}", wrong - 400 * DAY
+    await advance_to_next_month(office)
+    assert [m["on"] for m in (await edition(office, 1))["movements"]] == [f"{wrong}"]
+
+    seen = await office.registrar.get(path)
+    body = {"member_since": f"{right}", **EVIDENCE}
+    entered = await office.registrar.post(f"{path}/correction", body, headers=if_match(seen))
+    assert entered["member_since"] == f"{wrong}"
+    second = office.app.as_("second", Role.REGISTRAR)
+    assert "correction-confirmation" not in entered["allowed_actions"]
+    assert "correction-confirmation" in (await second.get(path))["allowed_actions"]
+    done = await second.post(f"{path}/correction-confirmation", headers=if_match(entered))
+    assert done["member_since"] == f"{right}"
+    (past,) = await office.public.pages(f"/v1/members?as_of={right}")
+    assert past["id"] == unit["id"]
+    erratum = await edition(office, 2)
+    assert erratum["erratum_of"] == 1
+    assert f"{right}" in erratum["correction"]["en"]
+    *_, event = await office.announced(MemberAcceded)
+    assert (event.data["basis"], event.data["effective_on"]) == ("import", f"{right}")
+    (notice,) = await office.announced(MemberRecordChanged)
+    assert notice.data["changes"] == ["member_since"]
+
+
+async def test_a_code_with_a_wrong_check_digit_needs_two_registrars_who_confirm_it(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    code = office.unit().identifier
+    body = {"identifier": code[:-1] + ("0" if code[-1] != "0" else "1"), **EVIDENCE}
+    path, headers = f"{unit.path}/correction", if_match(await office.read(unit))
+    problem = await office.registrar.post(path, body, headers=headers, expect=422)
+    assert facts(problem, "reason") == ("identifier_not_valid", "check digit")
+    body["identifier_confirmed"] = True
+    entered = await office.registrar.post(path, body, headers=headers)
+    assert entered["details"]["awaited_correction"]["identifier_confirmed"]
+    second = office.app.as_("second", Role.REGISTRAR)
+    done = await second.post(f"{path}-confirmation", headers=if_match(entered))
+    assert done["identifier"] == body["identifier"]
+
+
+async def test_an_identifier_belongs_to_one_unit(office: Office) -> None:
+    unit, other = await office.member(), await office.member()
+    wrong, right = {"identifier": other.identifier}, {"identifier": office.unit().identifier}
+    headers = if_match(await office.read(unit))
+    problem = await office.registrar.post(
+        f"{unit.path}/correction", {**wrong, **EVIDENCE}, headers=headers, expect=409
+    )
+    assert facts(problem, "member_id") == ("identifier_taken", other.member_id)
+    entered = await office.registrar.post(
+        f"{unit.path}/correction", {**right, **EVIDENCE}, headers=headers
+    )
+    assert entered["details"]["awaited_correction"]["identifier"] == right["identifier"]
+    taken_back = await office.registrar.ask(
+        "DELETE", f"{unit.path}/correction", headers=if_match(entered), expect=200
+    )
+    assert taken_back.json()["identifier"] == unit.identifier

@@ -1,0 +1,97 @@
+"""Endings that cannot be reversed, identifiers that two units have exchanged, and identifiers that a unit had before."""
+
+import asyncio
+import csv
+import io
+
+from deploy.demo.caller import if_match, path_of
+from deploy.demo.member_list import invented_member_list
+from shared.contracts.membership import MemberParticularsChanged, MemberRecordChanged
+from shared.db.migrations import downgrade, upgrade
+from shared.kernel.actor import Role
+from tests.integration.membership.office import Json, Office, Unit
+
+EVIDENCE = {"evidence": "来函〔2026〕第 9 号"}
+
+
+async def ending_of(office: Office, unit: Unit) -> str:
+    return f"/v1/endings/{(await office.read(unit))['details']['periods'][0]['ending_id']}"
+
+
+async def corrected(office: Office, unit: Unit, **right: object) -> Json:
+    """Two registrars correct the entry."""
+    path, second = f"{unit.path}/correction", office.app.as_("second", Role.REGISTRAR)
+    headers = if_match(await office.read(unit))
+    entered = await office.registrar.post(path, {**right, **EVIDENCE}, headers=headers)
+    done: Json = await second.post(f"{path}-confirmation", headers=if_match(entered))
+    return done
+
+
+async def test_registrars_cannot_undo_an_expulsion_nor_an_ending_that_is_overtaken(
+    office: Office,
+) -> None:
+    expelled, fled, returned = [await office.member() for _ in range(3)]
+    second = office.app.as_("second", Role.REGISTRAR)
+    await office.cancel(expelled)
+    ending = await ending_of(office, expelled)
+    refused = await office.registrar.post(f"{ending}/reversal", EVIDENCE, expect=409)
+    assert refused["code"] == "decided_in_case"
+    assert (await office.registrar.get(ending))["allowed_actions"] == []
+    for unit in (fled, returned):
+        await office.withdraw(unit)
+        await office.registrar.post(f"{await ending_of(office, unit)}/reversal", EVIDENCE)
+    await office.cancel(fled)
+    await office.chair(fled).ask("DELETE", f"{fled.path}/withdrawal", expect=409)
+    await office.member(returned)
+    for unit, code in ((fled, "expelled_meanwhile"), (returned, "nothing_to_confirm")):
+        ending = await ending_of(office, unit)
+        assert (await second.post(f"{ending}/confirmation", expect=409))["code"] == code
+        assert (await second.get(ending))["allowed_actions"] == []
+
+
+async def test_two_units_exchange_their_identifiers_by_one_correction(office: Office) -> None:
+    unit, other = await office.member(), await office.member()
+    done = await corrected(office, unit, identifier=other.identifier, identifiers_exchanged=True)
+    assert (done["identifier"], done["details"]["former_identifiers"]) == (other.identifier, [])
+    (found,) = await office.public.pages(f"/v1/members?q={unit.identifier}")
+    assert (found["id"], found["identifier"]) == (other.member_id, unit.identifier)
+    changes = await office.announced(MemberParticularsChanged)
+    assert [(one.data["member_id"], one.data["identifier"]) for one in changes] == [
+        (unit.member_id, other.identifier),
+        (other.member_id, unit.identifier),
+    ]
+    told = {one.data["member_id"] for one in await office.announced(MemberRecordChanged)}
+    assert told == {unit.member_id, other.member_id}
+
+
+async def test_a_former_identifier_is_found_and_named_to_the_registrar(office: Office) -> None:
+    unit = await office.member()
+    await corrected(office, unit, identifier=office.unit().identifier)
+    (found,) = await office.public.pages(f"/v1/members?q={unit.identifier}")
+    assert found["id"] == unit.member_id
+    application = path_of(await office.apply(unit))
+    assert (await office.registrar.get(application))["formerly_used_by"] == [unit.member_id]
+    assert (await office.liaison(unit).get(application))["formerly_used_by"] is None
+    (row,) = csv.DictReader(io.StringIO(invented_member_list(1).decode("utf-8-sig")))
+
+    async def imported(again: str) -> Json:
+        listed, file = (
+            row | {"identifier": unit.identifier, "identifier_confirmed": again},
+            io.StringIO(),
+        )
+        csv.writer(file).writerows([listed, listed.values()])
+        return await office.import_file(file.getvalue().encode())
+
+    (refused,) = await office.registrar.pages(f"{path_of(await imported(''))}/rows")
+    assert refused["member_id"] == unit.member_id
+    assert refused["problems"] == ["identifier: a unit on the register had this identifier before"]
+    assert (await imported(unit.identifier))["status"] == "done"
+
+
+async def test_an_upgrade_finds_the_identifiers_of_earlier_corrections(office: Office) -> None:
+    unit, service = await office.member(), office.service
+    await corrected(office, unit, identifier=office.unit().identifier)
+    url = service.settings.database_url.get_secret_value()
+    await asyncio.to_thread(downgrade, url, service.migrations, "0024")
+    await asyncio.to_thread(upgrade, url, service.migrations)
+    assert await office.scalar("SELECT former_identifiers FROM members") == [unit.identifier]

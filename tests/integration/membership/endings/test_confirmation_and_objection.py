@@ -1,0 +1,206 @@
+"""A merger or dissolution needs two registrars, and days in which the units concerned can object (Art. 28)."""
+
+import pytest
+
+from deploy.demo.caller import if_match
+from shared.contracts.membership import MemberEnded, MemberEndingContested, MemberEndingNotified
+from tests.integration.membership.mandates.test_claim_codes import second_registrar
+from tests.integration.membership.office import DAY, Json, Office, Unit
+from tests.integration.membership.test_event_handlers import one_registrar_decides
+
+STILL_HERE = {"reasons": "我单位仍在经营。"}
+
+
+async def entered(office: Office, unit: Unit, act: str = "dissolution", **body: str) -> str:
+    """Enter an ending as the registrar. Returns its path."""
+    shown = await office.cease(unit, act, **body)
+    (announced,) = shown["details"]["announced_endings"]
+    assert (shown["status"], announced["is_unconfirmed"]) == ("member", True)
+    return f"/v1/endings/{announced['id']}"
+
+
+async def status_of(office: Office, unit: Unit) -> str:
+    return str((await office.public.get(unit.path))["status"])
+
+
+async def notices(office: Office) -> list[Json]:
+    return [event.data for event in await office.announced(MemberEndingNotified)]
+
+
+async def test_one_registrar_alone_cannot_end_a_membership(office: Office) -> None:
+    unit = await office.member()
+    ending = await entered(office, unit)
+    own = await office.registrar.post(f"{ending}/confirmation", expect=403)
+    assert own["code"] == "second_registrar_needed"
+    await office.advance(40 * DAY)
+    assert await status_of(office, unit) == "member"
+    (told,) = await notices(office)
+    assert (told["stage"], told["evidence"]) == ("entered", "2026-118")
+    assert told["recipients"] == [{"member_id": unit.member_id}]
+    seen = await office.chair(unit).get(ending)
+    assert (seen["evidence"], seen["entered_by"]) == ("2026-118", None)
+
+
+async def test_confirmed_ending_takes_effect_by_itself_after_the_days_to_object(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    ending = await entered(office, unit)
+    confirmed = await second_registrar(office).post(f"{ending}/confirmation")
+    assert confirmed["status"] == "announced"
+    assert confirmed["effective_on"] == str(await office.today() + 11 * DAY)
+    await office.advance(10 * DAY)
+    assert await status_of(office, unit) == "member"
+    await office.advance(1 * DAY)
+    assert await status_of(office, unit) == "ceased"
+    await second_registrar(office).post(f"{ending}/confirmation", expect=409)
+    await office.chair(unit).post(f"{ending}/objection", STILL_HERE, expect=404)
+
+
+async def test_late_confirmation_gives_the_days_to_object_anew(office: Office) -> None:
+    unit = await office.member()
+    ending = await entered(office, unit)
+    await office.advance(30 * DAY)
+    confirmed = await second_registrar(office).post(f"{ending}/confirmation")
+    day = str(await office.today() + 11 * DAY)
+    assert confirmed["effective_on"] == day
+    assert [(n["stage"], n["effective_on"]) for n in await notices(office)][1:] == [
+        ("confirmed", day)
+    ]
+    await office.advance(11 * DAY)
+    assert await status_of(office, unit) == "ceased"
+
+
+async def test_objection_stops_an_ending_until_a_registrar_decides_with_reasons(
+    office: Office,
+) -> None:
+    unit, second = await office.member(), second_registrar(office)
+    ending = await entered(office, unit)
+    await second.post(f"{ending}/confirmation")
+    await office.advance(9 * DAY)
+    contested = await office.chair(unit).post(f"{ending}/objection", STILL_HERE)
+    assert (contested["status"], contested["allowed_actions"]) == ("awaits_confirmation", [])
+    again = await office.chair(unit).post(f"{ending}/objection", STILL_HERE, expect=409)
+    assert again["code"] == "already_objected"
+    (heard,) = await office.announced(MemberEndingContested)
+    assert heard.data["objection"] == STILL_HERE["reasons"]
+    await office.advance(30 * DAY)
+    assert await status_of(office, unit) == "member"
+    assert (await second.post(f"{ending}/confirmation", expect=422))["code"] == "reasons_missing"
+    decided = await second.post(f"{ending}/confirmation", {"reasons": "已核实。"})
+    assert decided["effective_on"] == str(await office.today() + 11 * DAY)
+    assert (await notices(office))[-1]["reasons"] == "已核实。"
+    await office.advance(11 * DAY)
+    assert await status_of(office, unit) == "ceased"
+
+
+@pytest.mark.parametrize("four_eyes", [True, False])
+async def test_entering_an_ending_again_does_not_spare_the_reasons_after_an_objection(
+    office: Office, four_eyes: bool
+) -> None:
+    if not four_eyes:
+        await one_registrar_decides(office)
+    unit = await office.member()
+    first = (await office.cease(unit, "dissolution"))["details"]["announced_endings"][0]["id"]
+    await office.chair(unit).post(f"/v1/endings/{first}/objection", STILL_HERE)
+    replaced = await entered(office, unit)
+    await office.take_back(unit, "dissolution")
+    again = await entered(
+        office, unit, "merger", successor_member_id=(await office.member()).member_id
+    )
+    assert len({f"/v1/endings/{first}", replaced, again}) == 3
+    refused = await second_registrar(office).post(f"{again}/confirmation", expect=422)
+    assert refused["code"] == "reasons_missing"
+    await office.advance(9 * DAY)
+    await second_registrar(office).post(f"{again}/confirmation", {"reasons": "已核实。"})
+    await office.advance(10 * DAY)
+    assert await status_of(office, unit) == "member"
+    await office.advance(1 * DAY)
+    assert await status_of(office, unit) == "ceased"
+
+
+async def test_units_concerned_hear_that_an_ending_was_taken_back(office: Office) -> None:
+    unit = await office.member()
+    ending = await entered(office, unit)
+    await office.take_back(unit, "dissolution")
+    assert [notice["stage"] for notice in await notices(office)] == ["entered", "called_off"]
+    assert (await office.registrar.get(ending))["status"] == "called_off"
+    await second_registrar(office).post(f"{ending}/confirmation", expect=409)
+
+
+async def test_successor_hears_of_a_merger_and_can_object(office: Office) -> None:
+    unit, successor, other = [await office.member() for _ in range(3)]
+    ending = await entered(office, unit, "merger", successor_member_id=successor.member_id)
+    (told,) = await notices(office)
+    assert [r["member_id"] for r in told["recipients"]] == [unit.member_id, successor.member_id]
+    contested = await office.chair(successor).post(f"{ending}/objection", STILL_HERE)
+    assert [o["member_id"] for o in contested["objections"]] == [successor.member_id]
+    await office.chair(unit).post(f"{ending}/objection", STILL_HERE)
+    await office.chair(other).post(f"{ending}/objection", STILL_HERE, expect=404)
+    assert (await office.chair(other).get("/v1/endings"))["items"] == []
+
+
+async def test_wrong_ending_is_put_right_by_two_registrars(office: Office) -> None:
+    """The unit never ceased: it has its period and its representatives, and the register has a further version."""
+    unit, second = await office.member(), second_registrar(office)
+    ending = await entered(office, unit)
+    await second.post(f"{ending}/confirmation")
+    early = await office.registrar.post(f"{ending}/reversal", {"evidence": "119"}, expect=409)
+    assert early["code"] == "ending_not_in_effect"
+    await office.advance(11 * DAY)
+    before = (await office.public.get("/v1/register"))["register_version"]
+    await office.registrar.post(f"{ending}/reversal", {"evidence": "2026-119"})
+    assert await status_of(office, unit) == "ceased"
+    await office.registrar.post(f"{ending}/confirmation", expect=403)
+    righted = await second.post(f"{ending}/confirmation")
+    assert (righted["status"], righted["outcome"]) == ("called_off", "annulled")
+    shown = await office.chair(unit).get(unit.path)
+    assert (shown["status"], len(shown["details"]["periods"])) == ("member", 1)
+    after = (await office.public.get("/v1/register"))["register_version"]
+    told = (await notices(office))[-1]
+    assert (told["stage"], told["register_version"], after) == ("reversed", after, before + 1)
+
+
+async def test_one_registrar_is_enough_if_the_rulebook_says_so_but_the_days_to_object_stay(
+    office: Office,
+) -> None:
+    await one_registrar_decides(office)
+    unit = await office.member()
+    await office.cease(unit, "dissolution")
+    assert [notice["stage"] for notice in await notices(office)] == ["confirmed"]
+    await office.advance(10 * DAY)
+    assert await office.announced(MemberEnded) == []
+    await office.advance(1 * DAY)
+    assert await status_of(office, unit) == "ceased"
+
+
+async def test_a_unit_that_writes_a_letter_leaves_once_two_registrars_agree(
+    office: Office,
+) -> None:
+    """Nobody acts for it here, so it cannot declare its withdrawal itself."""
+    unit, second = await office.member(), second_registrar(office)
+    path, body = f"{unit.path}/written-withdrawal", {"evidence": "来函〔2026〕第 7 号"}
+    shown = await office.registrar.post(path, body, headers=if_match(await office.read(unit)))
+    assert (shown["status"], "written-withdrawal-retraction" in shown["allowed_actions"]) == (
+        "member",
+        True,
+    )
+    (ending,) = (await office.registrar.get("/v1/endings"))["items"]
+    assert (ending["kind"], ending["status"]) == ("withdrawn", "awaits_confirmation")
+    assert (await office.chair(unit).get("/v1/endings"))["items"][0]["id"] == ending["id"]
+    await office.registrar.post(f"/v1/endings/{ending['id']}/confirmation", expect=403)
+    await second.post(f"/v1/endings/{ending['id']}/confirmation")
+    await office.advance(30 * DAY)
+    assert (await office.read(unit))["status"] == "ceased"
+
+
+async def test_registrars_cannot_touch_a_withdrawal_that_the_unit_declared(office: Office) -> None:
+    unit = await office.member()
+    await office.withdraw(unit, await office.today() + 5 * DAY)
+    path, shown = f"{unit.path}/written-withdrawal", await office.read(unit)
+    assert not [action for action in shown["allowed_actions"] if "withdrawal" in action]
+    answer = await office.registrar.post(
+        path, {"evidence": "来函"}, headers=if_match(shown), expect=409
+    )
+    assert answer["code"] == "has_withdrawn"
+    await office.registrar.ask("DELETE", path, headers=if_match(shown), expect=409)

@@ -1,0 +1,70 @@
+"""What takes effect after a term begins on the day after the last day to act, and that day moves off holidays."""
+
+from datetime import date, timedelta
+
+from shared.kernel.terms import end_of, next_working_day
+from tests.integration.membership.endings.test_confirmation_and_objection import (
+    STILL_HERE,
+    entered,
+    status_of,
+)
+from tests.integration.membership.mandates.test_claim_codes import second_registrar
+from tests.integration.membership.office import DAY, Office
+from tests.integration.membership.test_event_handlers import in_force
+from tests.support.postgres import ZONE
+
+
+async def before_a_day_off(office: Office, days: int, **terms: int) -> date:
+    """Observe China's holidays, and go to a day from which a term of ``days`` ends on a day off. Returns the next working day."""
+    await office.tell(office.amendments, in_force(await office.now(), 2, holidays__CN=1, **terms))
+    last = first = await office.today() + days * DAY
+    while next_working_day(last, "CN") == last:
+        last += DAY
+    await office.advance(last - first)
+    return next_working_day(last, "CN")
+
+
+async def to_the_evening_of(office: Office, day: date) -> None:
+    await office.clock.advance_to(end_of(day, ZONE) - timedelta(hours=1))
+
+
+async def test_a_unit_can_object_on_the_tenth_day(office: Office) -> None:
+    unit = await office.member()
+    ending, tenth = await entered(office, unit), await office.today() + 10 * DAY
+    await second_registrar(office).post(f"{ending}/confirmation")
+    (due,) = (await office.chair(unit).get("/v1/membership-agenda"))["items"]
+    assert due["due_on"] == f"{tenth}"
+    await to_the_evening_of(office, tenth)
+    await office.chair(unit).post(f"{ending}/objection", STILL_HERE)
+
+
+async def test_the_last_day_to_object_moves_off_a_holiday(office: Office) -> None:
+    unit = await office.member()
+    last = await before_a_day_off(office, 10)
+    ending = await entered(office, unit)
+    confirmed = await second_registrar(office).post(f"{ending}/confirmation")
+    assert confirmed["effective_on"] == f"{last + DAY}"
+
+
+async def test_a_withdrawal_takes_effect_after_its_whole_notice(office: Office) -> None:
+    unit, by_letter = await office.member(), await office.member()
+    last = await before_a_day_off(office, 30, withdrawal__notice_term=30)
+    assert (await office.withdraw(unit, last, expect=422))["earliest_on"] == f"{last + DAY}"
+    await office.withdraw(unit)
+    recorded = await office.registrar.get(await entered(office, by_letter, "written-withdrawal"))
+    assert recorded["effective_on"] == f"{last + DAY}"
+    await to_the_evening_of(office, last)
+    assert await status_of(office, unit) == "member"
+    await office.advance(timedelta(hours=1))
+    assert await status_of(office, unit) == "ceased"
+
+
+async def test_a_day_that_was_announced_stays(office: Office) -> None:
+    """The released versions announced the tenth day."""
+    unit = await office.member()
+    ending, tenth = await entered(office, unit), await office.today() + 10 * DAY
+    await office.execute(
+        "UPDATE endings SET effective_on = effective_on - 1, effective_at = effective_at - interval '24 hours'"
+    )
+    confirmed = await second_registrar(office).post(f"{ending}/confirmation")
+    assert confirmed["effective_on"] == f"{tenth}"

@@ -1,0 +1,381 @@
+"""Mergers and dissolutions, and who sees them. One registrar decides, without days to object."""
+
+import asyncio
+from datetime import timedelta
+
+import pytest
+
+from deploy.demo.caller import if_match
+from shared.contracts.base import RegisterChange
+from shared.contracts.membership import (
+    MemberCancellationMoot,
+    MemberEnded,
+    MemberEndingAnnounced,
+    MemberEndingRetracted,
+)
+from shared.db.roster import members_at
+from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
+from shared.db.work import Database
+from shared.kernel.actor import TOKEN_ROLES, Role
+from shared.kernel.ids import new_id
+from shared.kernel.terms import start_of
+from tests.integration.membership.office import DAY, Json, Office, Unit, cancellation_of, facts
+from tests.integration.membership.test_event_handlers import one_registrar_decides
+from tests.support.postgres import ZONE, TestPostgres
+
+
+@pytest.fixture(autouse=True)
+async def house_rules(office: Office) -> None:
+    await one_registrar_decides(office, ending__objection_term=0)
+
+
+async def unit_and_successor(office: Office) -> tuple[Unit, Unit]:
+    """Two members: one that is to merge, and its successor."""
+    return await office.member(office.unit("甲公司")), await office.member(office.unit("乙公司"))
+
+
+async def merge(
+    office: Office, unit: Unit, successor: Unit, days: int = 0, *, expect: int = 200
+) -> Json:
+    """Enter a merger as the registrar. It takes effect in ``days`` days."""
+    return await office.cease(
+        unit,
+        "merger",
+        successor_member_id=successor.member_id,
+        effective_on=str(await office.today() + days * DAY),
+        expect=expect,
+    )
+
+
+async def endings(office: Office) -> list[tuple[str, str]]:
+    """Member ID and kind of each ending, in register order."""
+    ended = await office.announced(MemberEnded)
+    return [(event.data["member_id"], event.data["ending"]) for event in ended]
+
+
+async def settled(office: Office, unit: Unit) -> list[tuple[str, str]]:
+    """Kind and outcome of the unit's endings that did not take effect."""
+    record = (await office.read(unit))["details"]["settled_endings"]
+    return [(ending["kind"], ending["outcome"]) for ending in record]
+
+
+async def test_merger_ends_the_membership_and_names_the_successor(office: Office) -> None:
+    """A merger takes one register version."""
+    unit, successor = await unit_and_successor(office)
+    before = (await office.public.get("/v1/register"))["register_version"]
+    shown = await merge(office, unit, successor)
+    assert (shown["status"], shown["ceased_on"]) == ("ceased", str(await office.today()))
+    (ended,) = await office.announced(MemberEnded)
+    assert (ended.data["ending"], ended.data["successor_member_id"]) == (
+        "merged",
+        successor.member_id,
+    )
+    register = await office.public.get("/v1/register")
+    assert (register["members_count"], register["register_version"]) == (1, before + 1)
+
+
+async def test_only_the_registrar_and_the_successor_see_the_merger(
+    office: Office,
+) -> None:
+    """The public sees that a unit ceased, and no reason."""
+    unit, successor = await unit_and_successor(office)
+    await merge(office, unit, successor)
+    path, into = f"{unit.path}/history", f"{successor.path}/history"
+    (period,) = (await office.registrar.get(path))["periods"]
+    assert (period["ending"], period["successor_member_id"], period["evidence"]) == (
+        "merged",
+        successor.member_id,
+        "2026-118",
+    )
+    for caller in (office.registrar, office.chair(successor)):
+        (taken,) = (await caller.get(into))["took_over"]
+        assert (taken["member_id"], taken["legal_name_zh"]) == (unit.member_id, "甲公司")
+        assert taken["on"] == str(await office.today())
+    for caller in (office.public, office.chair(unit)):
+        assert (await caller.get(into))["took_over"] is None
+    public = await office.public.get(path)
+    assert set(public["periods"][0]) == {"id", "opened_on", "ended_on"}
+    everything = [
+        (await office.public.ask("GET", public_path)).text
+        for public_path in (unit.path, path, "/v1/register/movements", "/v1/members?status=ceased")
+    ]
+    assert not [text for text in everything if "merge" in text or "2026-118" in text]
+
+
+async def test_registrar_sees_the_evidence_and_the_unit_does_not(office: Office) -> None:
+    unit, successor = await unit_and_successor(office)
+    await merge(office, unit, successor, days=3)
+    for caller, evidence in ((office.registrar, "2026-118"), (office.chair(unit), None)):
+        (announced,) = (await caller.get(unit.path))["details"]["announced_endings"]
+        assert (announced["kind"], announced["successor_member_id"]) == (
+            "merged",
+            successor.member_id,
+        )
+        assert announced["evidence"] == evidence
+
+
+async def test_mandates_of_a_merged_unit_end_and_it_may_apply_again(office: Office) -> None:
+    unit, successor = await unit_and_successor(office)
+    await merge(office, unit, successor)
+    body = {"kind": "machine", "name": "r", "subject": {"sub": "r"}, "scopes": ["circulars"]}
+    await office.chair(unit).post(f"{unit.path}/representatives", body, expect=403)
+    application = await office.apply(unit)
+    assert (application["kind"], application["status"]) == ("return", "submitted")
+    again = await office.member_from(unit, application)
+    assert again.member_id == unit.member_id
+    assert (await office.public.get("/v1/register"))["members_count"] == 2
+
+
+async def test_merger_on_a_later_day_takes_effect_at_the_start_of_that_day(office: Office) -> None:
+    unit, successor = await unit_and_successor(office)
+    day = await office.today() + 3 * DAY
+    shown = await merge(office, unit, successor, days=3)
+    assert {"merger", "merger-retraction", "dissolution"} <= set(shown["allowed_actions"])
+    (announced,) = await office.announced(MemberEndingAnnounced)
+    assert (announced.data["ending"], announced.data["effective_on"]) == ("merged", str(day))
+    await office.clock.advance_to(start_of(day, ZONE))
+    assert await endings(office) == [(unit.member_id, "merged")]
+    for as_of, count in ((day - DAY, 2), (day, 1)):
+        register = await office.public.get(f"/v1/register?as_of={as_of}")
+        assert register["members_count"] == count
+
+
+@pytest.mark.parametrize("act", ["merger", "dissolution"])
+async def test_pending_merger_or_dissolution_can_be_retracted(office: Office, act: str) -> None:
+    unit, successor = await unit_and_successor(office)
+    body: Json = {"effective_on": str(await office.today() + 3 * DAY)}
+    if act == "merger":
+        body["successor_member_id"] = successor.member_id
+    await office.cease(unit, act, **body)
+    taken_back = await office.take_back(unit, act)
+    assert taken_back["details"]["announced_endings"] == []
+    assert f"{act}-retraction" not in taken_back["allowed_actions"]
+    assert len(await office.announced(MemberEndingRetracted)) == 1
+    await office.advance(5 * DAY)
+    assert await endings(office) == []
+    none = await office.take_back(unit, act, expect=409)
+    assert none["code"] == f"no_{act}_pending"
+
+
+async def test_dissolution_ends_the_membership_today_and_records_the_true_day(
+    office: Office,
+) -> None:
+    unit, _ = await unit_and_successor(office)
+    dissolved_on = await office.today() - 40 * DAY
+    shown = await office.cease(unit, "dissolution", dissolved_on=str(dissolved_on))
+    (period,) = shown["details"]["periods"]
+    assert (period["ending"], period["dissolved_on"]) == ("dissolved", str(dissolved_on))
+    (ended,) = await office.announced(MemberEnded)
+    assert (ended.data["ending"], ended.data["effective_on"]) == (
+        "dissolved",
+        str(await office.today()),
+    )
+    as_of_then = await office.public.get(f"/v1/register?as_of={await office.today() - DAY}")
+    assert as_of_then["members_count"] == 0
+    public = await office.public.get(unit.path)
+    assert (public["status"], public["details"]) == ("ceased", None)
+
+
+async def test_movements_and_bulletin_show_every_ending_as_ceased(
+    office: Office,
+) -> None:
+    unit, successor = await unit_and_successor(office)
+    third = await office.member()
+    await merge(office, unit, successor, days=2)
+    await office.cease(third, "dissolution")
+    await office.advance(32 * DAY)
+    bulletin = (await office.public.get("/v1/bulletins"))["items"][-1]
+    assert (bulletin["members_count"], bulletin["ceased_count"]) == (1, 2)
+    lines = (await office.public.get(f"/v1/bulletins/{bulletin['number']}"))["movements"]
+    ceased = [line["member_id"] for line in lines if line["kind"] == "ceased"]
+    assert ceased == [third.member_id, unit.member_id]
+    moved = await office.public.pages("/v1/register/movements")
+    assert [one["kind"] for one in moved] == ["joined"] * 3 + ["ceased"] * 2
+
+
+async def test_impossible_mergers_and_dissolutions_are_refused(office: Office) -> None:
+    unit, successor = await unit_and_successor(office)
+    assert (await merge(office, unit, unit, expect=422))["code"] == "merges_into_itself"
+    past = await merge(office, unit, successor, days=-1, expect=422)
+    assert facts(past, "earliest_on") == ("ending_day_too_early", str(await office.today()))
+    unknown = Unit(99, "未知公司", new_id("mem"))
+    for former_or_unknown in (unknown, await office.member()):
+        if former_or_unknown is not unknown:
+            await office.withdraw(former_or_unknown)
+        problem = await merge(office, unit, former_or_unknown, expect=409)
+        assert problem["code"] == "successor_not_member"
+    tomorrow = str(await office.today() + DAY)
+    problem = await office.cease(unit, "dissolution", dissolved_on=tomorrow, expect=422)
+    assert problem["code"] == "dissolved_after_its_ending"
+    assert await endings(office) == [(former_or_unknown.member_id, "withdrawn")]
+
+
+async def test_merger_and_dissolution_need_the_current_version_of_the_member(
+    office: Office,
+) -> None:
+    unit, successor = await unit_and_successor(office)
+    body = {"successor_member_id": successor.member_id, "evidence": "2026-118"}
+    await office.registrar.post(f"{unit.path}/merger", body, expect=428)
+    seen = if_match(await office.read(unit))
+    answers = await asyncio.gather(
+        office.registrar.ask("POST", f"{unit.path}/merger", body, headers=seen),
+        office.registrar.ask("POST", f"{unit.path}/dissolution", {"evidence": "9"}, headers=seen),
+    )
+    assert sorted(answer.status_code for answer in answers) == [200, 412]
+    assert len(await endings(office)) == 1
+
+
+async def test_only_the_registrar_can_enter_a_merger_or_dissolution(office: Office) -> None:
+    unit, successor = await unit_and_successor(office)
+    callers = [office.app.as_("someone", role) for role in sorted(TOKEN_ROLES - {Role.REGISTRAR})]
+    for caller in (*callers, office.chair(unit), office.chair(successor)):
+        for act in ("merger", "dissolution"):
+            await caller.post(f"{unit.path}/{act}", {}, expect=403)
+    assert await endings(office) == []
+
+
+async def test_pending_merger_lapses_if_its_successor_withdraws(office: Office) -> None:
+    unit, successor = await unit_and_successor(office)
+    await merge(office, unit, successor, days=5)
+    await office.withdraw(successor)
+    assert await settled(office, unit) == [("merged", "lapsed")]
+    (retracted,) = await office.announced(MemberEndingRetracted)
+    assert retracted.data["member_id"] == unit.member_id
+    await office.advance(7 * DAY)
+    assert await endings(office) == [(successor.member_id, "withdrawn")]
+    assert (await office.public.get(unit.path))["status"] == "member"
+
+
+async def test_pending_merger_lapses_if_its_successor_is_cancelled(office: Office) -> None:
+    unit, successor = await unit_and_successor(office)
+    await merge(office, unit, successor, days=5)
+    await office.cancel(successor)
+    await office.advance(7 * DAY)
+    assert await endings(office) == [(successor.member_id, "cancelled")]
+    assert await settled(office, unit) == [("merged", "lapsed")]
+
+
+@pytest.mark.parametrize("swapped", [False, True])
+@pytest.mark.parametrize("late", [timedelta(0), 2 * DAY])
+async def test_merger_lapses_if_its_successor_leaves_on_the_same_day(
+    office: Office, swapped: bool, late: timedelta
+) -> None:
+    """Neither the order in which the units joined nor a late timer changes this."""
+    units = await unit_and_successor(office)
+    unit, successor = units[::-1] if swapped else units
+    await merge(office, unit, successor, days=3)
+    await office.withdraw(successor, await office.today() + 3 * DAY)
+    await office.skip(3 * DAY + late)
+    await office.run_timer("end_memberships")
+    assert await endings(office) == [(successor.member_id, "withdrawn")]
+    assert await settled(office, unit) == [("merged", "lapsed")]
+
+
+async def test_late_timer_applies_a_merger_before_a_later_withdrawal_of_its_successor(
+    office: Office,
+) -> None:
+    unit, successor = await unit_and_successor(office)
+    await merge(office, unit, successor, days=2)
+    await office.withdraw(successor, await office.today() + 3 * DAY)
+    await office.skip(6 * DAY)
+    await office.run_timer("end_memberships")
+    assert await endings(office) == [
+        (unit.member_id, "merged"),
+        (successor.member_id, "withdrawn"),
+    ]
+
+
+async def test_successor_of_a_pending_merger_can_end_only_after_that_merger(
+    office: Office,
+) -> None:
+    """This allows chains of mergers, but no circles."""
+    first, second = await unit_and_successor(office)
+    third = await office.member()
+    await merge(office, first, second, days=5)
+    problem = await merge(office, second, first, days=4, expect=409)
+    assert problem["code"] == "awaited_as_successor"
+    assert (await merge(office, second, third, days=5, expect=409))[
+        "code"
+    ] == "awaited_as_successor"
+    dissolved = await office.cease(second, "dissolution", expect=409)
+    assert dissolved["code"] == "awaited_as_successor"
+    problem = await merge(office, second, first, days=6, expect=409)
+    assert problem["code"] == "successor_not_member"
+    await merge(office, second, third, days=6)
+    await office.advance(8 * DAY)
+    assert await endings(office) == [(first.member_id, "merged"), (second.member_id, "merged")]
+    (taken,) = (await office.registrar.get(f"{third.path}/history"))["took_over"]
+    assert taken["member_id"] == second.member_id
+
+
+async def test_only_one_of_a_concurrent_merger_and_withdrawal_succeeds(office: Office) -> None:
+    pairs = [(await office.member(), await office.member()) for _ in range(5)]
+
+    async def both(unit: Unit, successor: Unit) -> tuple[int, int]:
+        body = {"successor_member_id": successor.member_id, "evidence": "2026-118"}
+        merged, withdrawn = await asyncio.gather(
+            office.registrar.ask("POST", f"{unit.path}/merger", body, headers={"If-Match": "*"}),
+            office.chair(unit).ask("POST", f"{unit.path}/withdrawal", {}),
+        )
+        return merged.status_code, withdrawn.status_code
+
+    answers = await asyncio.gather(*(both(*pair) for pair in pairs))
+    ended = dict(await endings(office))
+    assert len(ended) == len(await endings(office)) == len(pairs)
+    for (unit, _), statuses in zip(pairs, answers, strict=True):
+        won = ended[unit.member_id] == "merged"
+        assert statuses == ((200, 409) if won else (409, 200))
+
+
+async def test_cancellation_is_moot_if_a_concurrent_merger_gets_the_lock_first(
+    office: Office,
+) -> None:
+    unit, successor = await unit_and_successor(office)
+    body = {"successor_member_id": successor.member_id, "evidence": "2026-118"}
+    async with office.register_held():
+        merging = asyncio.create_task(
+            office.registrar.ask("POST", f"{unit.path}/merger", body, headers={"If-Match": "*"})
+        )
+        await office.waits_for_lock(1)
+        await office.cases.announce(cancellation_of(unit))
+        await office.waits_for_lock(2)
+    assert (await merging).status_code == 200
+    await office.clock.settle()
+    assert await endings(office) == [(unit.member_id, "merged")]
+    (moot,) = await office.announced(MemberCancellationMoot)
+    assert moot.data["ended_by"] == "merged"
+
+
+async def test_roster_of_another_service_drops_the_merged_unit(
+    office: Office, postgres: TestPostgres
+) -> None:
+    unit, successor = await unit_and_successor(office)
+    await merge(office, unit, successor)
+    types = {event.type: event for event in ROSTER_EVENTS}
+    changes: list[RegisterChange] = [
+        types[envelope.type].model_validate(envelope.data)
+        for envelope in await office.announced(*ROSTER_EVENTS)
+    ]
+    listener = Database(await asyncio.to_thread(postgres.floor), zone=ZONE)
+    async with listener.begin() as work:
+        await enter_changes(work, changes)
+        for version, expected in (
+            (len(changes) - 1, {unit, successor}),
+            (len(changes), {successor}),
+        ):
+            known = await work.rows(members_at(version))
+            assert {row.member_id for row in known} == {u.member_id for u in expected}
+    await listener.close()
+
+
+async def test_unit_that_splits_off_from_a_member_has_to_apply(office: Office) -> None:
+    parent = await office.member()
+    spun_off = office.unit(f"{parent.name}分立公司")
+    by_name = await office.public.pages(f"/v1/members?q={spun_off.identifier}")
+    assert by_name == []
+    application = await office.apply(spun_off)
+    assert (application["kind"], application["member_id"]) == ("first", None)
+    child = await office.member_from(spun_off, application)
+    assert child.member_id != parent.member_id
+    assert (await office.public.get(child.path))["member_since"] == str(await office.today())
+    assert (await office.public.get(parent.path))["status"] == "member"

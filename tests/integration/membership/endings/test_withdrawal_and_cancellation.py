@@ -1,0 +1,380 @@
+"""Withdrawal and cancellation, and what happens if a unit has both."""
+
+import asyncio
+from datetime import date, datetime, timedelta
+
+import pytest
+
+from deploy.demo.caller import path_of
+from shared.contracts.membership import (
+    MemberAcceded,
+    MemberCancellationMoot,
+    MemberEnded,
+    MemberEndingAnnounced,
+    MemberEndingRetracted,
+)
+from shared.kernel.ids import new_id
+from shared.kernel.terms import start_of
+from tests.integration.membership.office import DAY, Office, Unit, cancellation_of, facts
+from tests.support.postgres import ZONE
+
+
+async def endings(office: Office) -> list[str]:
+    """The kinds of all endings, in register order."""
+    return [event.data["ending"] for event in await office.announced(MemberEnded)]
+
+
+async def test_withdrawal_takes_effect_on_receipt(office: Office) -> None:
+    """It needs no approval (Art. 28)."""
+    unit = await office.member()
+    before = await office.now()
+    shown = await office.withdraw(unit)
+    assert (shown["status"], shown["ceased_on"]) == ("ceased", (await office.today()).isoformat())
+    assert (await office.public.get("/v1/register"))["members_count"] == 0
+    (ended,) = await office.announced(MemberEnded)
+    assert (ended.data["ending"], ended.data["ground_case_id"]) == ("withdrawn", None)
+    assert before <= datetime.fromisoformat(ended.data["recorded_at"]) <= await office.now()
+
+
+async def test_withdrawal_for_a_later_day_takes_effect_at_the_start_of_that_day(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    last_day = await office.today() + 3 * DAY
+    notice = await office.withdraw(unit, last_day)
+    (announced,) = notice["details"]["announced_endings"]
+    assert datetime.fromisoformat(announced["effective_at"]) == start_of(last_day, ZONE)
+    assert (notice["status"], notice["ceased_on"]) == ("member", None)
+    assert (await office.announced(MemberEndingAnnounced))[0].data["effective_on"] == str(last_day)
+    await office.clock.advance_to(start_of(last_day, ZONE))
+    shown = await office.public.get(unit.path)
+    assert (shown["status"], shown["ceased_on"]) == ("ceased", last_day.isoformat())
+    assert await endings(office) == ["withdrawn"]
+    day_before = await office.public.get(f"/v1/register?as_of={last_day - DAY}")
+    assert day_before["members_count"] == 1
+
+
+async def test_overdue_ending_does_not_delay_the_next_one(
+    office: Office,
+) -> None:
+    """The test clock moves from one due instant to the next, also past one that is overdue."""
+    overdue, next_one = await office.member(), await office.member()
+    today = await office.today()
+    await office.withdraw(overdue, today + 2 * DAY)
+    await office.withdraw(next_one, today + 6 * DAY)
+    await office.skip(4 * DAY)
+    await office.advance(6 * DAY)
+    late, on_time = await office.announced(MemberEnded)
+    assert [late.data["member_id"], on_time.data["member_id"]] == [
+        overdue.member_id,
+        next_one.member_id,
+    ]
+    for event in (late, on_time):
+        effective_on = date.fromisoformat(event.data["effective_on"])
+        lateness = event.time - start_of(effective_on, ZONE)
+        assert (lateness < timedelta(minutes=1)) == (event is on_time)
+
+
+async def test_withdrawal_cannot_be_back_dated(office: Office) -> None:
+    unit = await office.member()
+    today = await office.today()
+    problem = await office.withdraw(unit, today - DAY, expect=422)
+    assert facts(problem, "earliest_on") == ("withdrawal_day_too_early", today.isoformat())
+
+
+async def test_withdrawal_can_be_retracted_until_the_end_of_its_day(office: Office) -> None:
+    unit = await office.member()
+    chair = office.chair(unit)
+    none = await chair.ask("DELETE", f"{unit.path}/withdrawal", expect=409)
+    assert none.json()["code"] == "no_withdrawal_pending"
+    notice = await office.withdraw(unit, await office.today() + 3 * DAY)
+    assert "withdrawal-retraction" in notice["allowed_actions"]
+    taken_back = (await chair.ask("DELETE", f"{unit.path}/withdrawal", expect=200)).json()
+    assert taken_back["details"]["announced_endings"] == []
+    (settled,) = taken_back["details"]["settled_endings"]
+    assert settled["outcome"] == "retracted"
+    assert len(await office.announced(MemberEndingRetracted)) == 1
+    await office.advance(5 * DAY)
+    assert (await office.public.get(unit.path))["status"] == "member"
+    await office.withdraw(unit)
+    await office.advance(DAY)
+    too_late = await chair.ask("DELETE", f"{unit.path}/withdrawal", expect=409)
+    assert facts(too_late.json(), "ended_by") == ("not_member", "withdrawn")
+
+
+async def test_second_notice_of_withdrawal_replaces_the_first(office: Office) -> None:
+    unit = await office.member()
+    today = await office.today()
+    await office.withdraw(unit, today + 9 * DAY)
+    notice = await office.withdraw(unit, today + 2 * DAY)
+    assert [e["effective_on"] for e in notice["details"]["announced_endings"]] == [
+        str(today + 2 * DAY)
+    ]
+    assert [e["outcome"] for e in notice["details"]["settled_endings"]] == ["replaced"]
+    await office.advance(12 * DAY)
+    (ended,) = await office.announced(MemberEnded)
+    assert ended.data["effective_on"] == str(today + 2 * DAY)
+
+
+async def test_cancellation_after_a_withdrawal_is_recorded_as_moot(
+    office: Office,
+) -> None:
+    """The registrar sees the moot cancellation when the unit applies again."""
+    unit = await office.member()
+    await office.withdraw(unit)
+    decided = await office.cancel(unit)
+    assert await endings(office) == ["withdrawn"]
+    (moot,) = await office.announced(MemberCancellationMoot)
+    assert moot.data == {
+        "member_id": unit.member_id,
+        "case_id": decided.case_id,
+        "decision_number": "cas_019f7d4067067b92b0c97126850cca89/12",
+        "ended_by": "withdrawn",
+    }
+    assert moot.dataclassification == "confidential"
+    application = await office.apply(unit)
+    seen = await office.registrar.get(path_of(application))
+    (settled,) = seen["former_membership"]["settled_endings"]
+    assert (settled["kind"], settled["outcome"]) == ("cancelled", "moot")
+    assert (settled["case_id"], settled["ended_by"]) == (decided.case_id, "withdrawn")
+    assert application["former_membership"] is None
+
+
+async def test_cancellation_ends_the_membership_and_names_its_case(
+    office: Office,
+) -> None:
+    """Art. 23."""
+    unit = await office.member()
+    decided = await office.cancel(unit)
+    (ended,) = await office.announced(MemberEnded)
+    assert ended.data["ending"] == "cancelled"
+    assert ended.data["ground_case_id"] == decided.case_id
+    assert ended.dataclassification == "internal"
+    problem = await office.chair(unit).post(f"{unit.path}/withdrawal", {}, expect=409)
+    assert facts(problem, "ended_by", "ended_on") == (
+        "not_member",
+        "cancelled",
+        ended.data["effective_on"],
+    )
+
+
+async def test_repeated_cancellation_has_one_effect(office: Office) -> None:
+    """The same event arrives again, and then another event about the same case."""
+    unit = await office.member()
+    decided = cancellation_of(unit)
+    (event,) = await office.tell(office.cases, decided)
+    await office.cases.publish([event])
+    (again,) = await office.tell(office.cases, decided)
+    assert await endings(office) == ["cancelled"]
+    assert await office.announced(MemberCancellationMoot) == []
+    assert await office.status_of(again) == ("done", None)
+    assert (await office.public.get("/v1/register"))["register_version"] == 3
+
+
+async def test_cancellation_takes_effect_at_its_instant_but_is_not_back_dated(
+    office: Office,
+) -> None:
+    late, later = await office.member(), await office.member()
+    await office.cancel(late, effective_at=await office.now() - 30 * DAY)
+    effective_at = await office.now() + 10 * DAY
+    await office.cancel(later, effective_at=effective_at)
+    assert (await office.public.get(later.path))["status"] == "member"
+    details = (await office.chair(later).get(later.path))["details"]
+    assert [e["kind"] for e in details["announced_endings"]] == ["cancelled"]
+    await office.advance(11 * DAY)
+    first, second = await office.announced(MemberEnded)
+    assert first.data["effective_on"] == (await office.today() - 11 * DAY).isoformat()
+    assert second.data["effective_on"] == effective_at.astimezone(ZONE).date().isoformat()
+
+
+async def test_withdrawal_makes_a_pending_cancellation_moot(office: Office) -> None:
+    unit = await office.member()
+    now = await office.now()
+    decided = await office.cancel(unit, effective_at=now + 10 * DAY)
+    await office.withdraw(unit)
+    await office.advance(11 * DAY)
+    assert await endings(office) == ["withdrawn"]
+    (moot,) = await office.announced(MemberCancellationMoot)
+    assert (moot.data["case_id"], moot.data["ended_by"]) == (decided.case_id, "withdrawn")
+
+
+async def test_earlier_cancellation_makes_a_pending_withdrawal_moot(office: Office) -> None:
+    unit = await office.member()
+    await office.withdraw(unit, await office.today() + 20 * DAY)
+    await office.cancel(unit, effective_at=await office.now() + 10 * DAY)
+    await office.advance(25 * DAY)
+    assert await endings(office) == ["cancelled"]
+    (settled,) = (await office.read(unit))["details"]["settled_endings"]
+    assert (settled["kind"], settled["outcome"], settled["ended_by"]) == (
+        "withdrawn",
+        "moot",
+        "cancelled",
+    )
+
+
+async def test_first_announced_of_two_endings_at_one_instant_takes_effect(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    day = await office.today() + 5 * DAY
+    await office.withdraw(unit, day)
+    await office.cancel(unit, effective_at=start_of(day, ZONE))
+    await office.advance(6 * DAY)
+    assert await endings(office) == ["withdrawn"]
+    assert len(await office.announced(MemberCancellationMoot)) == 1
+
+
+async def test_act_that_waits_for_the_lock_is_refused_if_the_membership_ends_meanwhile(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    await office.withdraw(unit, await office.today() + 2 * DAY)
+    body = {"kind": "machine", "name": "r", "subject": {"sub": "r"}, "scopes": ["circulars"]}
+    async with office.register_held():
+        act = asyncio.create_task(
+            office.chair(unit).post(f"{unit.path}/representatives", body, expect=409)
+        )
+        await office.waits_for_lock()
+        await office.skip(3 * DAY)
+    assert facts(await act, "ended_by") == ("not_member", "withdrawn")
+    assert await endings(office) == []
+    await office.run_timer("end_memberships")
+    assert await endings(office) == ["withdrawn"]
+
+
+@pytest.mark.parametrize("first", ["withdrawal", "cancellation"])
+async def test_first_of_two_endings_that_wait_for_the_lock_takes_effect(
+    office: Office, first: str
+) -> None:
+    """A second withdrawal is refused and names the cancellation. A second cancellation is moot."""
+    unit = await office.member()
+
+    async def withdraw() -> tuple[int, object]:
+        answer = await office.chair(unit).ask("POST", f"{unit.path}/withdrawal", {})
+        return answer.status_code, answer.json().get("ended_by")
+
+    async with office.register_held():
+        if first == "withdrawal":
+            withdrawn = asyncio.create_task(withdraw())
+            await office.waits_for_lock(1)
+        await office.cases.announce(cancellation_of(unit))
+        if first == "cancellation":
+            await office.waits_for_lock(1)
+            withdrawn = asyncio.create_task(withdraw())
+        await office.waits_for_lock(2)
+    withdrawal = await withdrawn
+    await office.clock.settle()
+    moot = [e.data["ended_by"] for e in await office.announced(MemberCancellationMoot)]
+    if first == "withdrawal":
+        assert (withdrawal, moot) == ((200, None), ["withdrawn"])
+        assert await endings(office) == ["withdrawn"]
+    else:
+        assert (withdrawal, moot) == ((409, "cancelled"), [])
+        assert await endings(office) == ["cancelled"]
+
+
+async def test_concurrent_withdrawal_and_cancellation_give_one_ending(office: Office) -> None:
+    units = [await office.member() for _ in range(8)]
+
+    async def both(unit: Unit) -> int:
+        answer, _ = await asyncio.gather(
+            office.chair(unit).ask("POST", f"{unit.path}/withdrawal", {}),
+            office.cases.announce(cancellation_of(unit)),
+        )
+        return answer.status_code
+
+    statuses = await asyncio.gather(*(both(unit) for unit in units))
+    await office.clock.settle()
+    ended = {
+        event.data["member_id"]: event.data["ending"]
+        for event in await office.announced(MemberEnded)
+    }
+    assert len(await office.announced(MemberEnded)) == len(units)
+    moot = {event.data["member_id"] for event in await office.announced(MemberCancellationMoot)}
+    for unit, status in zip(units, statuses, strict=True):
+        won = ended[unit.member_id] == "withdrawn"
+        assert status == (200 if won else 409)
+        assert (unit.member_id in moot) == won
+
+
+async def test_annulment_can_restore_the_membership_without_a_gap(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    since = (await office.public.get(unit.path))["member_since"]
+    await office.advance(DAY)
+    decided = await office.cancel(unit)
+    gap = await office.today()
+    await office.advance(10 * DAY)
+    assert (await office.public.get(f"/v1/register?as_of={gap}"))["members_count"] == 0
+    await office.tell(office.cases, office.annulment_of(decided, "never_ceased"))
+    shown = await office.public.get(unit.path)
+    assert (shown["status"], shown["member_since"], shown["ceased_on"]) == ("member", since, None)
+    assert (await office.public.get(f"/v1/register?as_of={gap}"))["members_count"] == 1
+    acceded = (await office.announced(MemberAcceded))[-1]
+    assert acceded.data["basis"] == "reinstated"
+    assert acceded.data["period_id"] == (await office.announced(MemberAcceded))[0].data["period_id"]
+    await office.chair(unit).get(f"{unit.path}/representatives")
+
+
+async def test_annulment_can_readmit_the_unit_from_a_day(office: Office) -> None:
+    """This opens a new period, and the old mandates stay ended."""
+    unit = await office.member()
+    decided = await office.cancel(unit)
+    ceased_on = await office.today()
+    await office.advance(10 * DAY)
+    from_day = ceased_on + 5 * DAY
+    without_day = office.annulment_of(decided, "readmitted")
+    (event,) = await office.tell(office.cases, without_day)
+    assert await office.status_of(event) == ("refused", "readmission_day_missing")
+    await office.tell(office.cases, without_day.model_copy(update={"readmitted_from": from_day}))
+    shown = await office.public.get(unit.path)
+    assert (shown["status"], shown["member_since"]) == ("member", from_day.isoformat())
+    for day, members in ((from_day - DAY, 0), (from_day, 1)):
+        register = await office.public.get(f"/v1/register?as_of={day}")
+        assert register["members_count"] == members
+    history = await office.public.get(f"{unit.path}/history")
+    assert [p["ended_on"] for p in history["periods"]] == [ceased_on.isoformat(), None]
+    await office.chair(unit).get(f"{unit.path}/representatives", expect=403)
+
+
+async def test_annulled_cancellation_does_not_take_effect(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    decided = await office.cancel(unit, effective_at=await office.now() + 10 * DAY)
+    await office.tell(office.cases, office.annulment_of(decided, "never_ceased"))
+    await office.advance(12 * DAY)
+    assert await endings(office) == []
+    assert (await office.public.get(unit.path))["status"] == "member"
+
+
+async def test_annulment_is_refused_if_the_unit_is_a_member_again(
+    office: Office,
+) -> None:
+    """The event stays in the event inbox as refused."""
+    unit = await office.member()
+    decided = await office.cancel(unit, deciders=[])
+    await office.member(unit)
+    (event,) = await office.tell(office.cases, office.annulment_of(decided, "never_ceased"))
+    assert await office.status_of(event) == ("refused", "already_member")
+    assert (await office.public.get("/v1/register"))["members_count"] == 1
+
+
+async def test_annulment_that_restores_a_membership_closes_the_units_open_application(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    decided = await office.cancel(unit)
+    application = await office.apply(unit)
+    await office.tell(office.cases, office.annulment_of(decided, "never_ceased"))
+    path = f"/v1/applications/{application['id']}"
+    assert (await office.liaison(unit).get(path))["closed_because"] == "superseded"
+    assert (await office.apply(unit, expect=409))["code"] == "already_member"
+
+
+async def test_cancellation_of_an_unknown_unit_is_retried(office: Office) -> None:
+    """Events of different services can arrive in any order."""
+    stranger = Unit(99, "未知公司", new_id("mem"))
+    (event,) = await office.tell(office.cases, cancellation_of(stranger))
+    assert await office.status_of(event) == ("pending", "not_found")

@@ -1,0 +1,171 @@
+"""The member list comes back as a spreadsheet, in which many members have new particulars."""
+
+import csv
+import io
+
+from openpyxl import Workbook
+
+from deploy.demo.caller import if_match
+from services.membership.imports.usecases.workbooks import XLSX
+from shared.contracts.membership import MemberRecordChanged
+from tests.integration.membership.imports.test_imports import report
+from tests.integration.membership.office import Json, Office, Unit, particulars_of
+from tests.support.data import given
+
+Rows = list[dict[str, str]]
+
+
+async def exported(office: Office) -> Rows:
+    """The list of members as a registrar gets it."""
+    answer = await office.registrar.ask(
+        "GET", "/v1/members", headers={"Accept": "text/csv"}, expect=200
+    )
+    return list(csv.DictReader(io.StringIO(answer.text)))
+
+
+def written(rows: Rows) -> bytes:
+    """The list as a CSV file."""
+    file = io.StringIO()
+    writer = csv.DictWriter(file, rows[0])
+    writer.writeheader()
+    writer.writerows(rows)
+    return file.getvalue().encode()
+
+
+async def rows_of(office: Office, job: Json) -> list[Json]:
+    """The results of the rows."""
+    found: list[Json] = await office.registrar.pages(f"/v1/imports/{job['id']}/rows")
+    return found
+
+
+async def members(office: Office) -> list[Unit]:
+    """Three members. The first one has a telephone number that begins like a formula."""
+    first = office.unit()
+    details = particulars_of(first, contact_phone="+86 10 1234 5678")
+    return [
+        await office.member(first, particulars=details),
+        await office.member(),
+        await office.member(),
+    ]
+
+
+async def test_many_members_change_at_once_after_a_dry_run(office: Office) -> None:
+    first, second, third = await members(office)
+    rows = await exported(office)
+    unchanged = await office.import_file(written(rows), has_changes=True)
+    assert (unchanged["status"], unchanged["rows_accepted"]) == ("done", 3)
+    assert await rows_of(office, unchanged) == []
+
+    untouched = (await office.read(third))["version"]
+    rows[0]["contact_email"], rows[1]["legal_name_zh"] = "new@unit.example", "新名有限公司"
+    tried = await office.import_file(written(rows), has_changes=True, dry_run=True)
+    assert tried["status"] == "checked"
+    assert "unreachable" in tried["left_out"]
+    mail, name = await rows_of(office, tried)
+    assert mail["changes"] == [
+        {"column": "contact_email", "old": "liaison@unit.example", "new": "new@unit.example"}
+    ]
+    assert (name["member_id"], name["changes"][0]["old"]) == (second.member_id, second.name)
+    assert (await office.read(first))["contact"]["contact_email"] == "liaison@unit.example"
+
+    assert (await office.import_file(written(rows), has_changes=True))["status"] == "done"
+    assert (await office.read(first))["contact"]["contact_email"] == "new@unit.example"
+    assert (await office.read(second))["legal_name_zh"] == "新名有限公司"
+    told = await office.announced(MemberRecordChanged)
+    assert [(t.data["member_id"], t.data["changes"]) for t in told] == [
+        (first.member_id, ["contact"]),
+        (second.member_id, ["names"]),
+    ]
+    assert (await office.read(third))["version"] == untouched
+
+
+async def test_one_wrong_row_changes_nothing(office: Office) -> None:
+    """Somebody else has left meanwhile, an address is wrong, and a row was copied."""
+    _, second, _ = await members(office)
+    rows = await exported(office)
+    rows[0]["contact_email"] = "nobody"
+    rows[1]["group"] = "示例集团"
+    rows.append({**rows[2]})
+    await office.withdraw(second)
+    job = await office.import_file(written(rows), has_changes=True)
+    assert (job["status"], job["rows_refused"]) == ("refused", 3)
+    assert [row["problems"] for row in await rows_of(office, job)] == [
+        ["contact_email: not an address"],
+        ["not_member"],
+        ["id: this unit is twice in the file"],
+    ]
+    assert await office.announced(MemberRecordChanged) == []
+
+
+async def test_what_a_unit_changed_meanwhile_is_not_lost(office: Office) -> None:
+    """The list still has its old address. Only the registrar can know which one is right."""
+    first, second, _ = await members(office)
+    rows = await exported(office)
+    headers = if_match(await office.read(first))
+    change = {"contact_email": "today@unit.example"}
+    await office.chair(first).ask("PATCH", first.path, change, headers=headers, expect=200)
+    rows[1]["legal_name_zh"] = "新名有限公司"
+    job = await office.import_file(written(rows), has_changes=True)
+    (row,) = [row for row in await rows_of(office, job) if row["problems"]]
+    assert (job["status"], row["member_id"], row["problems"]) == (
+        "done",
+        first.member_id,
+        ["changed since the list was made"],
+    )
+    assert (await office.read(first))["contact"]["contact_email"] == "today@unit.example"
+    assert (await office.read(second))["legal_name_zh"] == "新名有限公司"
+
+
+async def test_a_workbook_can_name_members_by_their_identifier(office: Office) -> None:
+    first, *_ = await members(office)
+    book = Workbook()
+    sheet = book.active
+    assert sheet is not None
+    sheet.append(["identifier", "sectors", "备注"])
+    sheet.append([f" {first.identifier.lower()}", "product_maker; access_service", "x"])
+    file = io.BytesIO()
+    book.save(file)
+    job = await office.import_file(file.getvalue(), has_changes=True, media_type=XLSX)
+    assert (job["status"], job["left_out"]) == ("done", ["备注"])
+    assert (await office.read(first))["sectors"] == ["access_service", "product_maker"]
+    no_key = b"legal_name_en\nUnit Ltd.\n"
+    (row,) = await rows_of(office, await office.import_file(no_key, has_changes=True))
+    assert row["problems"] == ["identifier: missing column"]
+
+
+async def test_the_register_is_read_back_as_it_was_given_out(office: Office) -> None:
+    """1,200 units, as a workbook and as CSV. Nothing has changed, and no identifier became a number."""
+    file = given("roll.csv")
+    assert (await office.import_file(file))["status"] == "done"
+    for kind in (XLSX, "text/csv"):
+        answer = await office.registrar.ask(
+            "GET", "/v1/members", headers={"Accept": kind}, expect=200
+        )
+        job = await office.import_file(answer.content, has_changes=True)
+        assert (job["status"], job["rows_accepted"]) == ("done", 1200)
+        assert await rows_of(office, job) == []
+
+
+async def test_the_same_value_in_another_spelling_is_no_change(office: Office) -> None:
+    await members(office)
+    rows = await exported(office)
+    rows[0]["contact_email"] = rows[0]["contact_email"].replace("@", "＠")
+    job = await office.import_file(written(rows), has_changes=True)
+    assert (job["status"], await rows_of(office, job)) == ("done", [])
+
+
+async def test_a_register_moves_to_another_association(office: Office) -> None:
+    """Its members are new there. Who has left is not let in without a word."""
+    unit, former = office.unit(), office.unit()
+    rows = [
+        "legal_name_zh,legal_name_en,identifier,member_since,ceased_on,sectors,id,legal_representative,contact_email",
+        f"{unit.name},A,{unit.identifier},2014-08-21,,product_maker,mem_1,张磊,a@unit.example",
+        f"{former.name},A,{former.identifier},2014-08-21,2020-01-01,product_maker,mem_2,张磊,a@unit.example",
+    ]
+    job = await office.import_file("\n".join(rows).encode())
+    assert await report(office, job) == {
+        2: [],
+        3: ["ceased_on: this unit has left: remove the row"],
+    }
+    job = await office.import_file("\n".join(rows[:2]).encode())
+    assert (job["status"], job["left_out"]) == ("done", ["id"])

@@ -1,0 +1,41 @@
+"""Extras in letters, in events and after a unit has left."""
+
+import csv
+import io
+
+from shared.contracts.membership import ContactsAnnounced
+from tests.integration.membership.mandates.test_claim_codes import claim, second_registrar
+from tests.integration.membership.office import DAY, Office
+
+
+async def test_a_unit_from_a_bare_list_gets_a_letter_and_its_extras_end_after_it_has_left(
+    office: Office,
+) -> None:
+    unit = office.unit()
+    file = f"单位名称,信用代码,联系人,地址\n{unit.name},{unit.identifier},王芳,示例路1号\n".encode()
+    job = await office.registrar.post(
+        "/v1/imports?with_extras=true",
+        content=file,
+        headers={"Content-Type": "text/csv"},
+        expect=202,
+    )
+    await office.run_timer("run_imports")
+    codes = await office.registrar.ask("POST", f"/v1/imports/{job['id']}/claim-codes", expect=201)
+    (letter,) = csv.DictReader(io.StringIO(codes.text))
+    assert list(letter.values())[-2:] == ["王芳", "示例路1号"]
+    assert await office.announced(ContactsAnnounced) == []
+
+    await second_registrar(office).post(f"{codes.headers['location']}/release")
+    nameless = await office.app.as_("claimer").post("/v1/claims", {"code": letter["code"]}, 422)
+    assert nameless["errors"][0]["pointer"] == "/name"
+    await claim(office, letter["code"])
+    path, chair = f"/v1/members/{letter['member_id']}", office.app.as_("claimer")
+    assert (await chair.get(path))["contact"]["legal_representative"] == "王强"
+    assert not any("王芳" in str(event.data) for event in await office.announced())
+
+    await chair.post(f"{path}/withdrawal", {})
+    for days, person in ((700, "王芳"), (40, None)):
+        await office.skip(days * DAY)
+        await office.run_timer("end_memberships")
+        await office.run_timer("forget_extras")
+        assert (await office.registrar.get(path))["extras"]["contact_person"] == person

@@ -1,0 +1,303 @@
+"""Import of an existing member list: dry run, progress, a report per row, all rows or none."""
+
+import asyncio
+import csv
+import io
+import json
+
+import pytest
+
+from deploy.demo.caller import path_of
+from services.membership.imports.usecases.imports import run_imports
+from shared.contracts.membership import MemberAcceded, RepresentativeAppointed
+from shared.kernel.actor import TOKEN_ROLES, Role
+from shared.kernel.chain import EMPTY_HEAD, next_head
+from tests.integration.membership.office import DAY, Json, Office, Unit, deciders
+from tests.integration.membership.test_event_handlers import one_registrar_decides
+from tests.support.data import given
+from tests.support.suite import ISSUER
+
+COLUMNS = (
+    "legal_name_zh",
+    "legal_name_en",
+    "identifier",
+    "sectors",
+    "legal_representative",
+    "contact_email",
+    "acceded_on",
+)
+
+
+def a_list(*units: Unit, acceded_on: str = "2014-08-21", encoding: str = "utf-8") -> bytes:
+    """A member list in CSV, with one row per unit."""
+    out = io.StringIO()
+    writer = csv.writer(out)
+    writer.writerow(COLUMNS)
+    for unit in units:
+        names = (unit.name, f"Unit {unit.number} Ltd.", unit.identifier)
+        writer.writerow((*names, "product_maker", "张磊", "a@unit.example", acceded_on))
+    return out.getvalue().encode(encoding)
+
+
+async def report(office: Office, job: Json, query: str = "") -> dict[int, list[str]]:
+    """The problems of each row, by line number."""
+    rows = await office.registrar.pages(f"/v1/imports/{job['id']}/rows{query}")
+    return {row["line"]: row["problems"] for row in rows}
+
+
+async def test_messy_list_is_refused_with_a_reason_for_every_bad_line(office: Office) -> None:
+    """The file is encoded in GB18030."""
+    expected = json.loads(given("roll-messy.expected.json"))
+    job = await office.import_file(given("roll-messy.gb18030.csv"), dry_run=True)
+    assert (job["status"], job["dry_run"]) == ("refused", True)
+    assert job["rows_total"] == job["rows_checked"] == expected["rows"]
+    assert job["rows_accepted"] == expected["accepted"]
+    assert job["rows_refused"] == len(expected["refused_lines"])
+    refused = await report(office, job, "?only_refused=true")
+    assert {str(line): "; ".join(problems) for line, problems in refused.items()} == expected[
+        "refused_lines"
+    ]
+    assert len(await report(office, job)) == expected["rows"]
+    whole = await office.import_file(given("roll-messy.gb18030.csv"))
+    assert whole["status"] == "refused"
+    assert (await office.public.get("/v1/register"))["members_count"] == 0
+
+
+async def test_messy_list_without_its_bad_lines_is_accepted(office: Office) -> None:
+    bad = {int(line) for line in json.loads(given("roll-messy.expected.json"))["refused_lines"]}
+    text = given("roll-messy.gb18030.csv").decode("gb18030")
+    reader = csv.reader(io.StringIO(text, newline=""))
+    out = io.StringIO()
+    writer = csv.writer(out)
+    line, names = 1, []
+    for row in reader:
+        if line not in bad:
+            writer.writerow(row)
+            names.append(row[0].strip() if row else "")
+        line = reader.line_num + 1
+    job = await office.import_file(out.getvalue().encode("gb18030"))
+    assert (job["status"], job["rows_refused"]) == ("done", 0)
+    members = await office.public.pages("/v1/members")
+    assert len(members) == job["rows_accepted"] == 29
+    assert {member["legal_name_zh"] for member in members} <= set(names)
+
+
+async def test_import_of_1200_units_fills_the_register(office: Office) -> None:
+    """Each row takes one register version, and the hash chain is unbroken."""
+    file = given("roll.csv")
+    rows = list(csv.DictReader(io.StringIO(file.decode("utf-8-sig"))))
+    job = await office.import_file(file)
+    assert (job["status"], job["rows_accepted"]) == ("done", 1200)
+    register = await office.public.get("/v1/register")
+    assert (register["members_count"], register["register_version"]) == (1200, 1200)
+    day = "2015-06-30"
+    then = await office.public.get(f"/v1/register?as_of={day}")
+    assert then["members_count"] == sum(row["acceded_on"] <= day for row in rows)
+    assert then["explanation"] is None
+    head = EMPTY_HEAD
+    events = await office.announced(MemberAcceded)
+    for version, event in enumerate(events, start=1):
+        claimed = event.data.pop("register_head")
+        head = next_head(head, event.data)
+        assert (event.data["register_version"], claimed) == (version, head)
+        assert event.data["basis"] == "import"
+    assert register["register_head"] == head
+    report_rows = await office.registrar.pages(f"/v1/imports/{job['id']}/rows")
+    assert [row["member_id"] for row in report_rows] == [e.data["member_id"] for e in events]
+    assert [row["identifier"] for row in rows] == [e.data["identifier"] for e in events]
+    again = await office.import_file(file)
+    assert (again["status"], again["rows_refused"]) == ("refused", 1200)
+
+
+async def test_list_with_a_member_is_refused_as_a_whole(office: Office) -> None:
+    member, new = await office.member(), office.unit()
+    job = await office.import_file(a_list(member, new))
+    assert (job["status"], job["rows_accepted"], job["rows_refused"]) == ("refused", 1, 1)
+    assert await report(office, job) == {2: ["already_member"], 3: []}
+    assert (await office.public.get("/v1/register"))["members_count"] == 1
+    rows = await office.registrar.pages(f"/v1/imports/{job['id']}/rows")
+    assert {row["member_id"] for row in rows} == {None}
+
+
+async def test_import_closes_the_applications_of_its_members(office: Office) -> None:
+    applying = office.unit()
+    application = await office.apply(applying)
+    job = await office.import_file(a_list(applying, office.unit()))
+    assert job["status"] == "done"
+    closed = await office.registrar.get(path_of(application))
+    assert (closed["status"], closed["closed_because"]) == ("closed", "superseded")
+
+
+async def test_import_of_a_former_member_opens_a_new_period_on_its_record(office: Office) -> None:
+    """The new period must not start before the earlier one ended. The earlier mandates stay ended."""
+    await one_registrar_decides(office)
+    unit = await office.member()
+    await office.withdraw(unit)
+    left_on = await office.today()
+    await office.advance(10 * DAY)
+    early = a_list(unit, acceded_on=(left_on - DAY).isoformat())
+    for dry_run in (True, False):
+        job = await office.import_file(early, dry_run=dry_run)
+        assert job["status"] == "refused"
+        assert await report(office, job) == {2: ["periods_would_overlap"]}
+    back_on = left_on + 5 * DAY
+    job = await office.import_file(a_list(unit, acceded_on=back_on.isoformat()))
+    assert job["status"] == "done"
+    shown = await office.public.get(unit.path)
+    assert (shown["status"], shown["member_since"]) == ("member", back_on.isoformat())
+    await office.chair(unit).get(f"{unit.path}/representatives", expect=403)
+
+
+async def test_decider_of_a_cancellation_cannot_import_the_unit_again(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    await office.cancel(unit, deciders=deciders("registrar"))
+    file = a_list(unit, acceded_on=(await office.today()).isoformat())
+    job = await office.import_file(file, dry_run=True)
+    assert await report(office, job) == {2: ["handler_decided_cancellation"]}
+
+
+async def test_dry_run_shows_the_first_rows_as_they_were_read(office: Office) -> None:
+    units = [office.unit() for _ in range(6)]
+    job = await office.import_file(a_list(*units), dry_run=True)
+    rows = await office.registrar.pages(f"/v1/imports/{job['id']}/rows")
+    read = [row["entry"] for row in rows]
+    assert [entry and entry["legal_name_zh"] for entry in read] == [
+        *(u.name for u in units[:5]),
+        None,
+    ]
+    assert (read[0]["identifier"], read[0]["acceded_on"]) == (units[0].identifier, "2014-08-21")
+    done = await office.import_file(a_list(*units))
+    kept = await office.registrar.pages(f"/v1/imports/{done['id']}/rows")
+    assert {row["entry"] for row in kept} == {None}
+
+
+async def test_dry_run_without_problems_does_not_change_the_register(office: Office) -> None:
+    job = await office.import_file(a_list(office.unit()), dry_run=True)
+    assert (job["status"], job["rows_accepted"]) == ("checked", 1)
+    assert (await office.public.get("/v1/register"))["register_version"] == 0
+
+
+async def test_import_shows_its_progress_and_starts_over_after_a_crash(
+    office: Office,
+) -> None:
+    """Progress is committed separately. If a process dies, another one takes over its job."""
+    file = a_list(*(office.unit() for _ in range(600)))
+    job = await office.registrar.post(
+        "/v1/imports", content=file, headers={"Content-Type": "text/csv"}, expect=202
+    )
+    path = f"/v1/imports/{job['id']}"
+    assert (job["status"], job["rows_checked"], job["rows_total"]) == ("queued", 0, None)
+    async with office.register_held():
+        dying = asyncio.create_task(run_imports(office.database, None))
+        await office.waits_for_lock()
+        seen = await office.registrar.get(path)
+        assert (seen["status"], seen["finished_at"]) == ("checking", None)
+        assert (seen["rows_checked"], seen["rows_total"]) == (600, 600)
+        assert await run_imports(office.database, None) == 0
+        dying.cancel()
+        await asyncio.wait([dying])
+    assert (await office.public.get("/v1/register"))["register_version"] == 0
+    assert await office.run_timer("run_imports") == 1
+    seen = await office.registrar.get(path)
+    assert (seen["status"], seen["rows_accepted"]) == ("done", 600)
+    assert (await office.public.get("/v1/register"))["members_count"] == 600
+
+
+async def test_concurrent_workers_import_each_list_once(office: Office) -> None:
+    for _ in range(3):
+        await office.registrar.post(
+            "/v1/imports",
+            content=a_list(office.unit()),
+            headers={"Content-Type": "text/csv"},
+            expect=202,
+        )
+    ran = await asyncio.gather(*(office.run_timer("run_imports") for _ in range(4)))
+    assert sum(ran) == 3
+    assert (await office.public.get("/v1/register"))["members_count"] == 3
+
+
+async def test_import_can_appoint_a_development_representative_for_each_member(
+    office: Office,
+) -> None:
+    """The embedded suite does this, with the subject ``dev:<member ID>``."""
+    unit = office.unit()
+    await office.registrar.post(
+        "/v1/imports", content=a_list(unit), headers={"Content-Type": "text/csv"}, expect=202
+    )
+    await run_imports(office.database, ISSUER)
+    (member,) = await office.public.pages("/v1/members")
+    (event,) = await office.announced(RepresentativeAppointed)
+    assert event.data["subject_sub"] == f"dev:{member['id']}"
+    acting = office.app.as_(f"dev:{member['id']}", member=member["id"])
+    await acting.get(f"/v1/members/{member['id']}/representatives")
+
+
+@pytest.mark.parametrize(
+    ("file", "problem"),
+    [
+        (b"\xff\xfe\x00", "neither UTF-8 nor GB18030"),
+        (b"%PDF-1.7", "a PDF: save the list as XLSX or CSV"),
+        (b"\n", "no rows"),
+        (",".join(COLUMNS).encode(), "no rows"),
+        (b"colour\nx\n", "legal_name_zh: missing column"),
+    ],
+)
+async def test_file_that_is_not_a_member_list_is_refused(
+    office: Office, file: bytes, problem: str
+) -> None:
+    job = await office.import_file(file)
+    assert job["status"] == "refused"
+    ((first, *_),) = (await report(office, job)).values()
+    assert first == problem
+
+
+async def test_a_list_as_associations_have_it_is_imported(office: Office) -> None:
+    """Excel calls its CSV files by another type. Title and other columns are named. A missing English name is the Chinese one."""
+    unit = office.unit()
+    lines = [
+        "某行业协会会员单位名单;;;;;;;;",
+        "序号;单位名称;统一社会信用代码;行业;法人;邮箱;入会时间;电话;集团",
+        f"1;{unit.name};{unit.identifier};接入服务、网络产品制作;张磊;r&d＠unit.example;2014年8月21日;"
+        "０１０-62345678 转 8001;示例集团",
+    ]
+    job = await office.import_file(
+        "\r\n".join(lines).encode("gb18030"), media_type="application/vnd.ms-excel"
+    )
+    assert job["status"] == "done", await report(office, job)
+    assert job["left_out"] == ["序号", "1: 某行业协会会员单位名单"]
+    assert job["columns"]["legal_representative"] == "法人"
+    (member,) = await office.registrar.pages("/v1/members")
+    assert member["legal_name_en"] == unit.name
+    assert member["contact"]["contact_email"] == "r&d@unit.example"
+    assert member["contact"]["contact_phone"] == "010-62345678 转 8001"
+    assert (member["member_since"], member["group"]) == ("2014-08-21", "示例集团")
+
+
+async def test_a_refused_row_names_the_column_as_in_the_file(office: Office) -> None:
+    lines = [
+        "名称,信用代码,行业,法人,邮箱,入会时间",
+        "甲公司,911,接入服务,张磊,a@unit.example,3/9/2014",
+    ]
+    job = await office.import_file("\n".join(lines).encode(), dry_run=True)
+    (row,) = await office.registrar.pages(f"/v1/imports/{job['id']}/rows")
+    assert [(one["column"], one["zh"]) for one in row["reasons"]] == [
+        ("信用代码", "统一社会信用代码须为18位"),
+        ("入会时间", "无法确定是哪一天。请写成 2026-03-09。"),
+    ]
+
+
+async def test_only_the_registrar_can_import(office: Office) -> None:
+    headers = {"Content-Type": "text/csv"}
+    file = a_list(office.unit())
+    for role in sorted(TOKEN_ROLES - {Role.REGISTRAR}):
+        caller = office.app.as_("someone", role)
+        await caller.post("/v1/imports", content=file, headers=headers, expect=404)
+    job = await office.import_file(file, dry_run=True)
+    for path in (f"/v1/imports/{job['id']}", f"/v1/imports/{job['id']}/rows"):
+        await office.app.as_("someone", Role.SECRETARY).get(path, expect=404)
+        await office.public.get(path, expect=401)
+    wrong = {"Content-Type": "application/json"}
+    problem = await office.registrar.post("/v1/imports", content=file, headers=wrong, expect=415)
+    assert problem["code"] == "media_type_unsupported"

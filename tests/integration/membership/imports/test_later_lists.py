@@ -1,0 +1,141 @@
+"""Lists after the first: the yearly one that comes back, and that of another association."""
+
+from deploy.demo.caller import if_match
+from shared.contracts.membership import ListJoined
+from shared.kernel.actor import Role
+from tests.integration.membership.bulletins.test_bulletins import advance_to_next_month, edition
+from tests.integration.membership.imports.test_change_lists import (
+    exported,
+    members,
+    rows_of,
+    written,
+)
+from tests.integration.membership.imports.test_imports import a_list, report
+from tests.integration.membership.office import DAY, Office, Unit
+
+NEWER = "the register may have a newer one"
+
+
+async def change_itself(office: Office, unit: Unit, **change: str) -> None:
+    headers = if_match(await office.read(unit))
+    await office.chair(unit).ask("PATCH", unit.path, change, headers=headers, expect=200)
+
+
+async def test_units_that_changed_or_left_are_named_and_the_others_are_written(
+    office: Office,
+) -> None:
+    changed, gone, _ = await members(office)
+    await office.import_file(a_list(*(office.unit() for _ in range(30))))  # more than one piece
+    rows = [row | {"group": "示例集团"} for row in await exported(office)]
+    await change_itself(office, changed, contact_email="today@unit.example")
+    await office.withdraw(gone)
+    job = await office.import_file(written(rows), has_changes=True)
+    assert (job["status"], job["rows_written"], job["rows_refused"]) == ("done", 31, 2)
+    named = {r["member_id"]: r["problems"] for r in await rows_of(office, job) if r["problems"]}
+    assert named == {
+        changed.member_id: ["changed since the list was made"],
+        gone.member_id: ["not_member"],
+    }
+    assert [row["id"] for row in await exported(office) if not row["group"]] == [changed.member_id]
+
+
+async def test_a_unit_that_left_is_named_also_if_its_row_changes_nothing(office: Office) -> None:
+    await members(office)
+    gone = await office.member()
+    rows = await exported(office)
+    await office.withdraw(gone)
+    (row,) = await rows_of(office, await office.import_file(written(rows), has_changes=True))
+    assert (row["member_id"], row["problems"]) == (gone.member_id, ["not_member"])
+
+
+async def test_what_a_unit_entered_is_replaced_only_after_the_registrar_has_seen_both(
+    office: Office,
+) -> None:
+    unit = await office.member()
+
+    def names(name: str) -> bytes:
+        return written([{"identifier": unit.identifier, "legal_name_zh": name}])
+
+    await change_itself(office, unit, legal_name_zh="甲公司")
+    first = await office.import_file(names("丙公司"), has_changes=True)
+    (row,) = await rows_of(office, first)
+    assert row["problems"] == [f"legal_name_zh: {NEWER}"]
+    assert row["changes"] == [{"column": "legal_name_zh", "old": "甲公司", "new": "丙公司"}]
+
+    await change_itself(office, unit, legal_name_zh="乙公司")
+    second = await office.import_file(
+        names("丙公司"), has_changes=True, query=f"&seen={first['id']}"
+    )
+    assert (second["rows_refused"], (await office.read(unit))["legal_name_zh"]) == (1, "乙公司")
+    await office.import_file(names("丙公司"), has_changes=True, query=f"&seen={second['id']}")
+    assert (await office.read(unit))["legal_name_zh"] == "丙公司"
+    await office.import_file(names("丁公司"), has_changes=True)  # the value is the registrar's own
+    assert (await office.read(unit))["legal_name_zh"] == "丁公司"
+
+
+async def test_a_row_with_a_former_or_another_identifier_says_which_unit_is_meant(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    (downloaded,) = await exported(office)
+    body = {"identifier": office.unit().identifier, "evidence": "抄错了"}
+    headers = if_match(await office.read(unit))
+    await office.registrar.ask("POST", f"{unit.path}/correction", body, headers=headers, expect=200)
+    await office.app.as_("second", Role.REGISTRAR).post(
+        f"{unit.path}/correction-confirmation", headers=if_match(await office.read(unit))
+    )
+    own = {"identifier": unit.identifier, "legal_name_zh": unit.name}
+    former = "identifier: the unit had this identifier before a correction"
+    other = "identifier: a list cannot change this: correct the entry of the member"
+    for listed, status, problem in (
+        (downloaded, "done", former),
+        (own, "done", former),
+        (own | {"identifier": office.unit().identifier}, "refused", other),
+    ):
+        job = await office.import_file(written([listed]), has_changes=True)
+        (row,) = await rows_of(office, job)
+        assert (job["status"], row["member_id"]) == (status, unit.member_id)
+        assert row["problems"] == [problem]
+
+
+async def test_members_of_another_association_are_news_and_change_no_earlier_day(
+    office: Office,
+) -> None:
+    await office.import_file(a_list(office.unit(), office.unit()))
+    today = await advance_to_next_month(office)
+    published, yesterday = await edition(office, 1), f"/v1/register?as_of={today - DAY}"
+    digest = (await office.public.get(yesterday))["members_digest"]
+    assert (published["members_count"], published["joined_count"]) == (2, 0)
+
+    file = a_list(*(office.unit() for _ in range(30)), acceded_on="2016-05-04")
+    job = await office.import_file(file, query="&joins_today=true")
+    assert not any((await report(office, job)).values())
+    (told,) = await office.announced(ListJoined)
+    assert (told.data["joined_count"], told.data["joined_on"]) == (30, f"{today}")
+    assert (await office.public.get(yesterday))["members_digest"] == digest
+    figures = await office.app.as_("authority", Role.AUTHORITY).get(
+        f"/v1/membership-figures?from_day={today}&to_day={today}"
+    )
+    assert {one["name"]: one["count"] for one in figures["figures"]}["members_joined"] == 30
+    newcomer = await office.registrar.get(
+        f"/v1/members/{(await rows_of(office, job))[0]['member_id']}"
+    )
+    assert newcomer["member_since"] == f"{today}"
+    assert newcomer["extras"]["others"] == [{"column": "原入会日期", "text": "2016-05-04"}]
+
+    await advance_to_next_month(office)
+    assert [m["on"] for m in (await edition(office, 2))["movements"]] == [f"{today}"] * 30
+    assert await edition(office, 1) == published
+
+
+async def test_old_members_of_a_second_list_are_in_one_bulletin_with_their_own_day(
+    office: Office,
+) -> None:
+    await office.import_file(a_list(office.unit()))
+    await office.import_file(a_list(late := office.unit(), acceded_on="2016-05-04"))
+    await advance_to_next_month(office)
+    await advance_to_next_month(office)
+    (movement,) = (await edition(office, 1))["movements"]
+    assert (movement["legal_name_zh"], movement["on"]) == (late.name, "2016-05-04")
+    assert (await edition(office, 2))["movements"] == []
+    assert await office.announced(ListJoined) == []

@@ -1,0 +1,190 @@
+"""A list that is written in several pieces: whole or not at all, also if somebody changes its units or a process is killed."""
+
+import asyncio
+from collections.abc import AsyncIterator, Awaitable, Callable
+from contextlib import asynccontextmanager
+
+from deploy.demo.caller import if_match
+from services.membership.imports.usecases.imports import PIECE
+from shared.contracts.base import RegisterChange
+from shared.contracts.membership import MemberAcceded, MemberParticularsChanged
+from shared.kernel.chain import EMPTY_HEAD, next_head
+from tests.integration.membership.imports.test_change_lists import exported, written
+from tests.integration.membership.imports.test_imports import a_list, report
+from tests.integration.membership.office import Json, Office, Unit
+from tests.support.eventually import eventually
+from tests.support.processes import kept
+
+PIECES = 8
+
+
+def units_for(office: Office, pieces: int = PIECES) -> list[Unit]:
+    """New units that fill a number of pieces, and a row more."""
+    return [office.unit() for _ in range(pieces * PIECE + 1)]
+
+
+async def uploaded(office: Office, file: bytes, query: str = "") -> Json:
+    """An import that no process has begun."""
+    headers = {"Content-Type": "text/csv"}
+    job: Json = await office.registrar.post(
+        f"/v1/imports{query}", content=file, headers=headers, expect=202
+    )
+    return job
+
+
+async def read(office: Office, job: Json) -> Json:
+    """The import as it is."""
+    now: Json = await office.registrar.get(f"/v1/imports/{job['id']}")
+    return now
+
+
+def has_written(office: Office, job: Json, rows: int = 1) -> Callable[[], Awaitable[bool]]:
+    """Make a probe. It returns True once so many rows are in the register."""
+
+    async def probe() -> bool:
+        return bool((await read(office, job))["rows_written"] >= rows)
+
+    return probe
+
+
+def is_finished(office: Office, job: Json) -> Callable[[], Awaitable[bool]]:
+    """Make a probe. It returns True once the import has ended."""
+
+    async def probe() -> bool:
+        return (await read(office, job))["finished_at"] is not None
+
+    return probe
+
+
+@asynccontextmanager
+async def interrupted(office: Office, job: Json) -> AsyncIterator[None]:
+    """The import ends after its first pieces, as if its process had died. It goes on after the block."""
+    dying = asyncio.create_task(office.run_timer("run_imports"))
+    await eventually(has_written(office, job))
+    async with office.register_held():
+        dying.cancel()
+        await asyncio.wait([dying])
+    seen = await read(office, job)
+    assert (seen["status"], seen["rows_written"] < seen["rows_total"]) == ("checking", True)
+    yield
+    await office.run_timer("run_imports")
+
+
+async def check_register(office: Office, *types: type[RegisterChange]) -> list[str]:
+    """The versions have no gaps, and the hash chain is unbroken. Returns the members in the order of the changes."""
+    head = EMPTY_HEAD
+    changes = [event.data for event in await office.announced(*types)]
+    for version, change in enumerate(changes, start=1):
+        claimed = change.pop("register_head")
+        head = next_head(head, change)
+        assert (change["register_version"], claimed) == (version, head)
+    assert (await office.public.get("/v1/register"))["register_head"] == head
+    return [change["member_id"] for change in changes]
+
+
+async def test_a_long_list_is_written_whole_or_not_at_all(office: Office) -> None:
+    """Only the register knows that the unit in the last row is a member already."""
+    *others, last = units_for(office, 2)
+    assert (await office.import_file(a_list(last)))["status"] == "done"
+    refused = await office.import_file(a_list(*others, last))
+    assert (refused["status"], refused["rows_written"], refused["rows_refused"]) == (
+        "refused",
+        0,
+        1,
+    )
+    assert (await report(office, refused, "?only_refused=true")).popitem()[1] == ["already_member"]
+    assert (await office.public.get("/v1/register"))["members_count"] == 1
+    done = await office.import_file(a_list(*others))
+    assert (done["status"], done["rows_written"]) == ("done", len(others))
+    rows = await office.registrar.pages(f"/v1/imports/{done['id']}/rows")
+    assert (await check_register(office, MemberAcceded))[1:] == [row["member_id"] for row in rows]
+
+
+async def test_a_unit_that_joins_after_the_check_stops_the_whole_list(office: Office) -> None:
+    """Its chair signs while the list waits for the register."""
+    *others, last = units_for(office, 2)
+    application = await office.approved(last)
+    job = await uploaded(office, a_list(*others, last))
+    async with office.register_held():
+        signing = asyncio.create_task(office.sign(last, application))
+        await office.waits_for_lock()
+        importing = asyncio.create_task(office.run_timer("run_imports"))
+        await office.waits_for_lock(2)
+        assert (await read(office, job))["rows_checked"] == len(others) + 1
+    await asyncio.gather(signing, importing)
+    seen = await read(office, job)
+    assert (seen["status"], seen["rows_refused"]) == ("refused", 1)
+    assert (await office.public.get("/v1/register"))["members_count"] == 1
+
+
+async def test_progress_moves_while_rows_are_written(office: Office) -> None:
+    units = units_for(office)
+    job = await uploaded(office, a_list(*units))
+    running = asyncio.create_task(office.run_timer("run_imports"))
+    seen = []
+
+    async def looks() -> bool:
+        now = await read(office, job)
+        seen.append((now["rows_checked"], now["rows_written"]))
+        return now["finished_at"] is not None
+
+    await eventually(looks)
+    await running
+    assert seen == sorted(seen)
+    assert seen[-1] == (len(units), len(units))
+    assert any(0 < rows < len(units) for _, rows in seen)
+
+
+async def test_results_are_shown_once_the_import_is_finished(office: Office) -> None:
+    job = await uploaded(office, a_list(*units_for(office)))
+    async with interrupted(office, job):
+        assert await report(office, job) == {}
+    assert len(await report(office, job)) == PIECES * PIECE + 1
+
+
+async def test_a_unit_that_joins_while_the_list_is_written_joins_once(office: Office) -> None:
+    """Its row says so. All others are written."""
+    units = units_for(office)
+    application = await office.approved(units[-1])
+    job = await uploaded(office, a_list(*units))
+    async with interrupted(office, job):
+        await office.sign(units[-1], application)
+    seen = await read(office, job)
+    assert (seen["status"], seen["rows_refused"]) == ("done", 1)
+    assert (await report(office, job, "?only_refused=true")) == {len(units) + 1: ["already_member"]}
+    assert (await office.public.get("/v1/register"))["members_count"] == len(units)
+
+
+async def test_an_import_goes_on_where_a_killed_process_was(office: Office) -> None:
+    units = units_for(office)
+    job = await uploaded(office, a_list(*units))
+    url = office.database.engine.url.render_as_string(hide_password=False)
+    async with kept(["importer", "--publisher", url]) as [worker]:
+        for rows in (1, len(units) // 2):
+            await eventually(has_written(office, job, rows))
+            await worker.kill()
+        await eventually(is_finished(office, job))
+        assert worker.starts > 2
+    assert (await read(office, job))["status"] == "done"
+    joined = await check_register(office, MemberAcceded)
+    assert len(joined) == len(set(joined)) == len(units)
+
+
+async def test_a_long_list_of_changes_keeps_what_somebody_changed_meanwhile(office: Office) -> None:
+    units = units_for(office)
+    await office.import_file(a_list(*units))
+    rows = await exported(office)
+    for row in rows:
+        row["contact_email"] = "new@unit.example"
+    job = await uploaded(office, written(rows), "?has_changes=true")
+    path = f"/v1/members/{rows[-1]['id']}"
+    async with interrupted(office, job):
+        headers = if_match(await office.registrar.get(path))
+        change = {"contact_email": "today@unit.example"}
+        await office.registrar.ask("PATCH", path, change, headers=headers, expect=200)
+    seen = await read(office, job)
+    assert (seen["status"], seen["rows_refused"]) == ("done", 1)
+    assert seen["rows_written"] == len(units) - 1
+    assert (await office.registrar.get(path))["contact"]["contact_email"] == "today@unit.example"
+    changed = await check_register(office, MemberAcceded, MemberParticularsChanged)
+    assert sorted(changed) == sorted([row["id"] for row in rows] * 2)

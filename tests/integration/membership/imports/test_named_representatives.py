@@ -1,0 +1,217 @@
+"""A list of members names their representatives by e-mail address. They can act once a second registrar has released them."""
+
+import csv
+import io
+
+import pytest
+
+from services.membership.imports.usecases.imports import run_imports
+from services.membership.service import membership
+from shared.kernel.actor import Role
+from shared.service import Service
+from tests.integration.membership.conftest import ALONE
+from tests.integration.membership.imports.test_imports import COLUMNS, a_list, report
+from tests.integration.membership.mandates.test_claim_codes import claim, second_registrar
+from tests.integration.membership.mandates.test_successors import enter_successor
+from tests.integration.membership.office import DAY, Json, Office, Unit, facts
+from tests.integration.membership.test_event_handlers import one_registrar_decides
+from tests.support.suite import ISSUER
+
+
+@pytest.fixture
+async def service(service: Service) -> Service:
+    """The service where an address names a person."""
+    return membership(service.settings, ALONE.model_copy(update={"subject_claim": "email"}))
+
+
+def naming(people: dict[Unit, str]) -> bytes:
+    """A list of these units with the addresses of their representatives."""
+    header, *rows = csv.reader(io.StringIO(a_list(*people).decode()))
+    out = io.StringIO()
+    csv.writer(out).writerows(
+        [
+            [*header, "representative_email"],
+            *map(list.__add__, rows, [[a] for a in people.values()]),
+        ]
+    )
+    return out.getvalue().encode()
+
+
+async def batches(office: Office) -> list[Json]:
+    """What the second registrar can release."""
+    found = await second_registrar(office).get("/v1/claim-codes")
+    return [batch for batch in found["items"] if batch["allowed_actions"]]
+
+
+async def release(office: Office) -> Json:
+    """Release the only batch that waits."""
+    (batch,) = await batches(office)
+    released: Json = await second_registrar(office).post(f"/v1/claim-codes/{batch['id']}/release")
+    return released
+
+
+async def can_act(office: Office, address: str) -> int:
+    """For how many members this person can act."""
+    return len((await office.app.as_(address).get("/v1/mandates"))["items"])
+
+
+async def test_whom_a_list_names_can_act_after_the_release(office: Office) -> None:
+    units = {
+        office.unit(): "Zhang@unit.example",
+        office.unit(): "wang@unit.example",
+        office.unit(): "",
+    }
+    job = await office.import_file(naming(units))
+    assert (job["status"], await can_act(office, "zhang@unit.example")) == ("done", 0)
+    own = await office.registrar.get("/v1/claim-codes")
+    assert own["items"][0]["allowed_actions"] == []
+    (batch,) = await batches(office)
+    assert (batch["addresses"], batch["codes"], batch["member_id"]) == (2, 0, None)
+    path = f"/v1/claim-codes/{batch['id']}/addresses"
+    people = await second_registrar(office).pages(path)
+    assert [(one["name"], one["email"]) for one in people] == [
+        ("张磊", "zhang@unit.example"),
+        ("张磊", "wang@unit.example"),
+    ]
+    headers = {"Accept": "text/csv"}
+    file = await second_registrar(office).ask("GET", path, headers=headers, expect=200)
+    assert "zhang@unit.example" in file.text
+    assert "wang@unit.example" not in str(await office.public.get("/v1/members"))
+    early = await office.registrar.post(f"/v1/claim-codes/{batch['id']}/release", expect=403)
+    assert early["code"] == "second_registrar_needed"
+
+    released = await release(office)
+    assert (released["addresses"], released["not_appointed"]) == (2, [])
+    assert await can_act(office, "zhang@unit.example") == 1
+    member_id = people[0]["member_id"]
+    acting = office.app.as_("zhang@unit.example", member=member_id)
+    (mandate,) = (await acting.get(f"/v1/members/{member_id}/representatives"))["items"]
+    assert (mandate["kind"], mandate["name"]) == ("legal_representative", "张磊")
+    assert mandate["subject"] == {"issuer": ISSUER, "sub": "zhang@unit.example"}
+    codes = await office.registrar.ask("POST", f"/v1/imports/{job['id']}/claim-codes", expect=201)
+    assert codes.text.count("\n") == 2, "only the unit without an address needs a code"
+
+
+async def test_a_corrected_list_replaces_the_addresses_until_the_release(office: Office) -> None:
+    one, other = office.unit(), office.unit()
+    await office.import_file(naming({one: "typo@unit.example", other: "wang@unit.example"}))
+    again = naming({one: "zhang@unit.example", other: ""})
+    assert (await office.import_file(again, dry_run=True))["status"] == "checked"
+    assert (await office.import_file(again))["status"] == "done"
+    assert (await release(office))["addresses"] == 1
+    late = await office.import_file(naming({one: "late@unit.example", other: ""}))
+    assert (late["status"], await batches(office)) == ("refused", [])
+    found = [
+        await can_act(office, f"{who}@unit.example") for who in ("typo", "wang", "zhang", "late")
+    ]
+    assert found == [0, 0, 1, 0]
+    assert (await office.public.get("/v1/register"))["members_count"] == 2
+
+
+async def test_a_list_with_addresses_changes_nothing_else_about_members(office: Office) -> None:
+    unit = office.unit()
+    await office.import_file(naming({unit: "zhang@unit.example"}))
+    renamed = naming({Unit(unit.number, "另一名称有限公司"): "li@unit.example"})
+    job = await office.import_file(renamed)
+    assert await report(office, job) == {
+        2: ["legal_name_zh: the unit is a member, and the register says something else"]
+    }
+    assert (await batches(office))[0]["addresses"] == 1
+
+
+async def test_the_answer_to_a_release_says_who_was_not_appointed_and_why(office: Office) -> None:
+    """Neither registrar can name themselves, with whatever login."""
+    units = [office.unit() for _ in range(5)]
+    names = ("registrar", "Second Registrar", "gone", "claimed", "zhang")
+    addresses = [f"{name.replace(' ', '.')}@unit.example" for name in names]
+    by = office.app.as_(addresses[0], Role.REGISTRAR)
+    job = await by.post(
+        "/v1/imports",
+        content=naming(dict(zip(units, addresses, strict=True))),
+        headers={"Content-Type": "text/csv"},
+        expect=202,
+    )
+    await office.run_timer("run_imports")
+    rows = await by.pages(f"/v1/imports/{job['id']}/rows")
+    ids = [row["member_id"] for row in rows]
+    issued = await by.post(f"/v1/members/{ids[3]}/claim-code", expect=201)
+    await second_registrar(office).post(f"/v1/claim-codes/{issued['batch_id']}/release")
+    await claim(office, issued["code"])
+    await office.cancel(Unit(0, "", ids[2]), deciders=[])
+
+    second = office.app.as_(addresses[1].lower(), Role.REGISTRAR)
+    (batch,) = await batches(office)
+    released = await second.post(f"/v1/claim-codes/{batch['id']}/release")
+    assert {one["member_id"]: one["reason"] for one in released["not_appointed"]} == {
+        ids[0]: "claimed_by_issuer",
+        ids[1]: "claimed_by_issuer",
+        ids[2]: "not_member",
+        ids[3]: "represented",
+    }
+    assert released["addresses"] == 1
+    assert await second.get(f"/v1/claim-codes/{batch['id']}") == released
+
+
+async def test_addresses_expire_like_claim_codes(office: Office) -> None:
+    await office.import_file(naming({office.unit(): "zhang@unit.example"}))
+    await office.advance(30 * DAY)
+    assert (await release(office))["not_appointed"][0]["reason"] == "expired"
+    assert await can_act(office, "zhang@unit.example") == 0
+
+
+async def test_where_one_registrar_is_enough_the_import_appoints(office: Office) -> None:
+    await one_registrar_decides(office)
+    await office.import_file(naming({office.unit(): "zhang@unit.example"}))
+    assert (await can_act(office, "zhang@unit.example"), await batches(office)) == (1, [])
+
+
+async def test_members_whose_representative_waits_need_no_code(office: Office) -> None:
+    job = await office.import_file(naming({office.unit(): "zhang@unit.example"}))
+    path = f"/v1/imports/{job['id']}/claim-codes"
+    assert facts(await office.registrar.post(path, expect=409)) == ("all_represented",)
+
+
+async def test_a_dry_run_shows_the_addresses(office: Office) -> None:
+    job = await office.import_file(naming({office.unit(): "zhang@unit.example"}), dry_run=True)
+    (row,) = await office.registrar.pages(f"/v1/imports/{job['id']}/rows")
+    assert row["entry"]["representative_email"] == "zhang@unit.example"
+    assert (await office.import_file(a_list(office.unit()), dry_run=True))["status"] == "checked"
+    assert "representative_email" not in COLUMNS
+
+
+async def test_the_address_of_a_former_legal_representative_is_not_appointed(
+    office: Office,
+) -> None:
+    await office.import_file(naming({office.unit(): "zhang@unit.example"}))
+    (unit,) = await office.public.pages("/v1/members")
+    await enter_successor(office, unit["id"])
+    assert (await release(office))["not_appointed"][0]["reason"] == "representative_changed"
+    assert await can_act(office, "zhang@unit.example") == 0
+
+
+async def test_a_second_list_names_what_it_cannot_change_about_a_member(office: Office) -> None:
+    unit = office.unit()
+    await office.import_file(naming({unit: "zhang@unit.example"}))
+    await release(office)
+    header, row = naming({unit: "zhang@unit.example"}).decode().splitlines()
+    assert (await office.import_file(f"{header}\n{row}".encode()))["status"] == "done"
+    job = await office.import_file(f"{header},group\n{row.replace('zhang', 'li')},甲集团".encode())
+    assert await report(office, job) == {
+        2: [
+            "group: the unit is a member, and the register says something else",
+            "representative_email: somebody else represents this member",
+        ]
+    }
+
+
+async def test_a_list_with_addresses_replaces_representatives_that_were_invented(
+    office: Office,
+) -> None:
+    """The released ``gongyue up`` invented them also where people sign in by e-mail."""
+    unit, csv_file = office.unit(), {"Content-Type": "text/csv"}
+    await office.registrar.post("/v1/imports", content=a_list(unit), headers=csv_file, expect=202)
+    await run_imports(office.database, ISSUER)
+    assert await office.registrar.pages("/v1/members?represented=false") == []
+    await office.import_file(naming({unit: "zhang@unit.example"}))
+    assert (await release(office))["not_appointed"] == []
+    assert await can_act(office, "zhang@unit.example") == 1

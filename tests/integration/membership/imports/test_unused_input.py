@@ -1,0 +1,85 @@
+"""Input that is not used is named: nobody believes that it counted."""
+
+from urllib.parse import urlencode
+
+import pytest
+
+from tests.integration.membership.imports.test_change_lists import exported, rows_of, written
+from tests.integration.membership.imports.test_imports import a_list, report
+from tests.integration.membership.office import Office
+
+CORRECT = "a list cannot change this: correct the entry of the member"
+
+
+async def test_a_list_with_another_identifier_first_day_or_last_day_is_refused(
+    office: Office,
+) -> None:
+    await office.import_file(a_list(*(office.unit() for _ in range(3))))
+    rows = await exported(office)
+    rows[0]["identifier"] = office.unit().identifier
+    rows[1]["member_since"], rows[2]["ceased_on"] = "2014-08-22", f"{await office.today()}"
+    job = await office.import_file(written(rows), has_changes=True)
+    assert (job["status"], job["rows_refused"]) == ("refused", 3)
+    assert await report(office, job) == {
+        2: [f"identifier: {CORRECT}"],
+        3: [f"acceded_on: {CORRECT}"],
+        4: ["ceased_on: a list cannot change this: record the ending of the member"],
+    }
+    (reason,) = (await rows_of(office, job))[1]["reasons"]
+    assert (reason["column"], "更正名册登记" in reason["zh"]) == ("member_since", True)
+
+
+@pytest.mark.parametrize("day", ["2014/3/9", "3/9/2014", "09.03.14"])
+async def test_a_day_that_a_spreadsheet_program_wrote_in_its_own_form_is_no_change(
+    office: Office, day: str
+) -> None:
+    await office.import_file(a_list(office.unit(), acceded_on="2014-03-09"))
+    (row,) = await exported(office)
+    job = await office.import_file(written([{**row, "member_since": day}]), has_changes=True)
+    assert job["status"] == "done"
+
+
+async def test_rows_that_are_no_units_are_left_out_with_their_words(office: Office) -> None:
+    header, row = a_list(office.unit()).decode().splitlines()
+    lines = [
+        f"序号,{header}",
+        f"1,{row}",
+        "2,,,,,,,",
+        "合计,1",
+        ",注：截至12月。",
+        "制表人：李敏,,,,,审核人：王芳",
+    ]
+    job = await office.import_file("\n".join(lines).encode(), dry_run=True)
+    assert (job["status"], job["rows_accepted"]) == ("checked", 1)
+    assert job["left_out"] == [
+        "序号",
+        "3: 2",
+        "4: 合计 1",
+        "5: 注：截至12月。",
+        "6: 制表人：李敏 审核人：王芳",
+    ]
+
+
+async def test_a_row_that_might_be_a_unit_is_no_note(office: Office) -> None:
+    header, row = a_list(office.unit()).decode().splitlines()
+    lines = [header, row, "注册会计师协会,,,,,,", f"注：,,{office.unit().identifier},,,,"]
+    job = await office.import_file("\n".join(lines).encode())
+    assert (job["rows_refused"], job["left_out"]) == (2, [])
+
+
+async def test_a_route_without_a_body_names_the_fields_that_it_would_drop(office: Office) -> None:
+    unit = await office.member()
+    path = f"{unit.path}/certificates"
+    problem = await office.chair(unit).post(path, {"as_of": "2020-01-01"}, expect=422)
+    assert [(e["pointer"], e["code"]) for e in problem["errors"]] == [("/as_of", "extra_forbidden")]
+    made = await office.chair(unit).ask("POST", path, {"note": "投标", "用途": 1}, expect=201)
+    assert made.headers["Gongyue-Ignored"] == "note, %E7%94%A8%E9%80%94"
+    assert "Gongyue-Ignored" not in (await office.chair(unit).ask("POST", path, {})).headers
+
+
+async def test_a_copied_identifier_finds_its_member(office: Office) -> None:
+    unit = office.unit()
+    await office.import_file(a_list(unit))
+    copied = f"\u2066{unit.identifier[:4]}\u2212{unit.identifier[4:8]}\t\u200e{unit.identifier[8:]}"
+    found = await office.public.get(f"/v1/members?{urlencode({'q': copied})}")
+    assert [one["identifier"] for one in found["items"]] == [unit.identifier]

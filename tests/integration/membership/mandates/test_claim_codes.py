@@ -1,0 +1,223 @@
+"""Claim codes. An imported member gets its first representative by a code that works once."""
+
+import csv
+import hashlib
+import io
+
+import httpx
+
+from deploy.demo.caller import Caller
+from deploy.demo.member_list import invented_member_list
+from services.membership.mandates.domain import digest_of
+from shared.contracts.membership import MemberClaimCodeIssued
+from shared.kernel.actor import TOKEN_ROLES, Role
+from tests.integration.membership.office import DAY, Json, Office, Unit, facts
+from tests.integration.membership.test_event_handlers import one_registrar_decides
+
+REASONS = {"reasons": "The legal representative has died."}
+
+
+async def issue(office: Office, unit: Unit, *, released: bool = True) -> str:
+    """Issue a new code for a unit that has a representative. Another registrar releases it."""
+    issued = await office.registrar.post(f"{unit.path}/claim-code", REASONS, expect=201)
+    if released:
+        await second_registrar(office).post(f"/v1/claim-codes/{issued['batch_id']}/release")
+    return str(issued["code"])
+
+
+def second_registrar(office: Office) -> Caller:
+    """Another registrar."""
+    return office.app.as_("second registrar", Role.REGISTRAR)
+
+
+async def claim(office: Office, code: str, sub: str = "claimer", *, expect: int = 201) -> Json:
+    """Redeem a code as ``sub``. Returns the mandate, or the problem."""
+    body = {"code": code, "name": "王强"}
+    answer: Json = await office.app.as_(sub).post("/v1/claims", body, expect=expect)
+    return answer
+
+
+async def test_redeeming_a_code_makes_the_caller_the_legal_representative(office: Office) -> None:
+    unit = await office.member()
+    mandate = await claim(office, await issue(office, unit))
+    assert (mandate["kind"], mandate["scopes"]) == ("legal_representative", ["all"])
+    assert mandate["subject"]["sub"] == "claimer"
+    await office.acting_for(unit, "claimer").get(f"{unit.path}/representatives")
+    await office.chair(unit).get(f"{unit.path}/representatives", expect=403)
+
+
+async def test_code_works_once(office: Office) -> None:
+    code = await issue(office, await office.member())
+    await claim(office, code)
+    problem = await claim(office, code, "another", expect=409)
+    assert facts(problem, "reason") == ("claim_code_not_valid", "used")
+
+
+async def test_code_may_have_spaces_and_lower_case_letters(office: Office) -> None:
+    code = await issue(office, await office.member())
+    await claim(office, f" {code.replace('-', ' ').lower()} ")
+
+
+async def test_code_expires_after_30_days_of_procedure_time(office: Office) -> None:
+    unit = await office.member()
+    code = await issue(office, unit)
+    await office.advance(30 * DAY)
+    problem = await claim(office, code, expect=409)
+    assert facts(problem, "reason") == ("claim_code_not_valid", "expired")
+
+
+async def test_new_code_replaces_the_earlier_one(office: Office) -> None:
+    unit = await office.member()
+    earlier, newer = await issue(office, unit), await issue(office, unit)
+    problem = await claim(office, earlier, expect=409)
+    assert facts(problem, "reason") == ("claim_code_not_valid", "superseded")
+    await claim(office, newer)
+
+
+async def test_issuer_of_a_code_cannot_redeem_it(office: Office) -> None:
+    """This holds with and without the registrar's role in the token."""
+    code = await issue(office, await office.member())
+    assert (await claim(office, code, "registrar", expect=403))["code"] == "claimed_by_issuer"
+    body = {"code": code, "name": "王强"}
+    problem = await office.registrar.post("/v1/claims", body, expect=403)
+    assert problem["code"] == "claimed_by_issuer"
+    await claim(office, code)
+
+
+async def test_only_the_digest_of_a_code_is_stored(office: Office) -> None:
+    unit = await office.member()
+    code = await issue(office, unit)
+    assert await office.scalar("SELECT digest FROM claim_codes") == digest_of(code)
+    plain = code.replace("-", "")
+    for table in ("claim_codes", "idempotency_keys", "outgoing_events", "register_changes"):
+        found = f"SELECT count(*) FROM {table} AS kept WHERE strpos(kept::text, :code) > 0"
+        for text in (code, plain, hashlib.sha256(code.encode()).hexdigest()):
+            assert await office.scalar(found, code=text) == 0
+
+
+async def test_retried_request_gets_a_new_code(office: Office) -> None:
+    """The answer is not kept for the Idempotency-Key, because it contains the code."""
+    unit = await office.member()
+    key = {"Idempotency-Key": "again"}
+    path = f"{unit.path}/claim-code"
+    first = await office.registrar.ask("POST", path, REASONS, headers=key, expect=201)
+    second = await office.registrar.ask("POST", path, REASONS, headers=key, expect=201)
+    assert first.headers["cache-control"] == "no-store"
+    assert first.json()["code"] != second.json()["code"]
+
+
+async def test_unknown_code_is_not_found(office: Office) -> None:
+    assert (await claim(office, "AAAAAAA-AAAAAAA-AAAAAAA-AAAAAAA", expect=404))[
+        "code"
+    ] == "not_found"
+
+
+async def test_former_member_gets_no_code(office: Office) -> None:
+    unit = await office.member()
+    await office.withdraw(unit)
+    problem = await office.registrar.post(f"{unit.path}/claim-code", expect=409)
+    assert facts(problem, "ended_by") == ("not_member", "withdrawn")
+
+
+async def test_only_the_registrar_can_issue_codes(office: Office) -> None:
+    unit = await office.member()
+    for role in sorted(TOKEN_ROLES - {Role.REGISTRAR}):
+        problem = await office.app.as_("someone", role).post(f"{unit.path}/claim-code", expect=403)
+        assert problem["code"] == "role_missing"
+    own = await office.chair(unit).post(f"{unit.path}/claim-code", expect=403)
+    assert own["code"] == "role_missing"
+
+
+async def test_one_registrar_alone_cannot_replace_the_representatives_of_a_member(
+    office: Office,
+) -> None:
+    """A code without reasons is refused. With reasons, the member is notified, and a second registrar must agree."""
+    unit = await office.member()
+    refused = await office.registrar.post(f"{unit.path}/claim-code", expect=422)
+    assert refused["code"] == "reasons_missing"
+    code = await issue(office, unit, released=False)
+    (notice,) = await office.announced(MemberClaimCodeIssued)
+    assert notice.data == {"member_id": unit.member_id, **REASONS}
+    problem = await claim(office, code, "second login", expect=409)
+    assert facts(problem, "reason") == ("claim_code_not_valid", "not_released")
+    (waiting,) = (await office.registrar.get("/v1/claim-codes"))["items"]
+    assert (waiting["allowed_actions"], waiting["member_id"]) == ([], unit.member_id)
+    release = f"/v1/claim-codes/{waiting['id']}/release"
+    own = await office.registrar.post(release, expect=403)
+    assert own["code"] == "second_registrar_needed"
+    released = await second_registrar(office).post(release)
+    assert released["released_by"]["sub"] == "second registrar"
+    again = await second_registrar(office).post(release, expect=409)
+    assert again["code"] == "already_released"
+    await claim(office, code)
+
+
+async def test_one_registrar_is_enough_if_the_rulebook_says_so(office: Office) -> None:
+    """A small association can have only one officer."""
+    await one_registrar_decides(office)
+    code = await issue(office, await office.member(), released=False)
+    await claim(office, code)
+
+
+async def test_members_of_an_import_get_their_codes_as_one_file(office: Office) -> None:
+    """Members that have a representative get none."""
+    job = await office.import_file(invented_member_list(3))
+    path = f"/v1/imports/{job['id']}/claim-codes"
+    answer = await office.registrar.ask("POST", path, expect=201)
+    units = list(csv.DictReader(io.StringIO(answer.text)))
+    assert len({unit["member_id"] for unit in units}) == 3
+    early = await claim(office, units[0]["code"], expect=409)
+    assert facts(early, "reason") == ("claim_code_not_valid", "not_released")
+    batch = httpx.URL(answer.headers["location"]).path
+    assert (await second_registrar(office).get(batch))["codes"] == 3
+    await second_registrar(office).post(f"{batch}/release")
+    mandate = await claim(office, units[0]["code"])
+    assert mandate["member_id"] == units[0]["member_id"]
+    rest = await office.registrar.ask("POST", path, expect=201)
+    assert units[0]["member_id"] not in rest.text
+    await claim(office, units[1]["code"], "another")  # the letter in the post still works
+    late = next(u for u in csv.DictReader(io.StringIO(rest.text)) if u["code"])
+    assert late["last_day"] == f"{await office.today() + 29 * DAY}"
+    assert (late["contact_email"], late["page"][-12:]) == (
+        units[1]["contact_email"],
+        "/zh/mandates",
+    )
+
+
+async def codes(office: Office, **body: bool) -> list[dict[str, str]]:
+    """Issue and release a file with codes."""
+    answer = await office.registrar.ask("POST", "/v1/claim-codes", body, expect=201)
+    batch = httpx.URL(answer.headers["location"]).path
+    await second_registrar(office).post(f"{batch}/release")
+    return list(csv.DictReader(io.StringIO(answer.text)))
+
+
+async def test_members_without_a_representative_are_found_and_get_codes(office: Office) -> None:
+    """Those with a letter in the post get no second one, unless the registrar wants to remind them."""
+    with_chair = await office.member()
+    await office.import_file(invented_member_list(2))
+    listed = await office.registrar.pages("/v1/members?represented=false")
+    assert with_chair.member_id not in {unit["id"] for unit in listed}
+    assert len(listed) == 2
+    assert (await office.public.ask("GET", "/v1/members?represented=false")).status_code == 403
+
+    first = await codes(office)
+    assert {unit["member_id"] for unit in first} == {unit["id"] for unit in listed}
+    again = await office.registrar.post("/v1/claim-codes", {}, expect=409)
+    assert again["code"] == "all_represented"
+    reminder = await codes(office, also_again=True)
+    await claim(office, first[0]["code"])
+    taken = await claim(office, reminder[0]["code"], "another", expect=409)
+    assert facts(taken, "reason") == ("claim_code_not_valid", "represented")
+    await claim(office, reminder[1]["code"], "another")
+
+
+async def test_a_file_of_codes_that_others_have_seen_is_worth_nothing(office: Office) -> None:
+    await office.import_file(invented_member_list(2))
+    seen = await codes(office)
+    new = await codes(office, ends_earlier=True)
+    assert {unit["member_id"] for unit in new} == {unit["member_id"] for unit in seen}
+    for unit in seen:
+        refused = await claim(office, unit["code"], "thief", expect=409)
+        assert facts(refused, "reason") == ("claim_code_not_valid", "superseded")
+    await claim(office, new[0]["code"])

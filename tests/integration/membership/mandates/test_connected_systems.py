@@ -1,0 +1,219 @@
+"""A representative connects the unit's own systems on a page of the provider, which asks the running service for everything."""
+
+import asyncio
+import json
+import re
+from pathlib import Path
+
+import httpx
+import pytest
+from pydantic import SecretStr
+from starlette.applications import Starlette
+
+from deploy.demo.caller import signed_in
+from services.notifications.settings import NotificationsSettings
+from services.signin.by_mail import create_provider
+from services.signin.protocol import SESSION
+from shared.contracts.membership import RepresentativeAppointed
+from tests.integration.membership.office import Office, Unit
+from tests.support.suite import SUITE, issuer
+
+MAIL = NotificationsSettings(
+    smtp_url=SecretStr("smtp://127.0.0.1:1"), mail_from="office@association.example"
+)
+GRANT = {"grant_type": "client_credentials"}
+
+
+@pytest.fixture
+def provider(office: Office, tmp_path: Path) -> Starlette:
+    """The provider as in a deployment, with the key that the service trusts."""
+    return started(office, tmp_path)
+
+
+def started(office: Office, folder: Path) -> Starlette:
+    key = folder / "issuer.json"
+    key.write_text(json.dumps(issuer._jwk))
+    return create_provider(key, SUITE, MAIL, httpx.ASGITransport(office.app.app))
+
+
+def browser_of(provider: Starlette, person: str = "") -> httpx.AsyncClient:
+    """A browser in which ``person`` is signed in at the provider."""
+    cookies = {SESSION: issuer.proof(person, 3600)} if person else {}
+    return httpx.AsyncClient(
+        transport=httpx.ASGITransport(provider), base_url=SUITE.public_url, cookies=cookies
+    )
+
+
+def page_of(unit: Unit, language: str = "en") -> str:
+    return f"/issuer/{language}/systems/{unit.member_id}"
+
+
+def form_in(page: httpx.Response, name: str) -> dict[str, str]:
+    """The form for a system that is called ``name``, as the page has it."""
+    (key,) = re.findall(r'name="key" value="([^"]+)"', page.text)
+    return {"key": key, "name": name}
+
+
+def credential_in(page: httpx.Response) -> tuple[str, str]:
+    """The credential that a page shows."""
+    id, secret = re.findall(r"<dt>client_\w+</dt><dd><code>([^<]+)", page.text)
+    return id, secret
+
+
+def ends_in(page: httpx.Response) -> list[str]:
+    """What the buttons send that end the listed systems."""
+    return re.findall(r'name="end" value="([^"]+)"', page.text)
+
+
+async def test_a_system_works_from_its_connection_to_its_end(
+    office: Office, provider: Starlette, tmp_path: Path
+) -> None:
+    unit = await office.member()
+    by_hand = {"kind": "machine", "name": "OA", "subject": {"sub": "../issuer.json"}}
+    await office.chair(unit).post(
+        f"{unit.path}/representatives", {**by_hand, "scopes": ["circulars"]}, expect=201
+    )
+    async with browser_of(provider, unit.chair) as chair, browser_of(provider) as system:
+        made = await chair.post(
+            page_of(unit), data=form_in(await chair.get(page_of(unit)), "Office")
+        )
+        credential = credential_in(made)
+        assert f"curl --user '{':'.join(credential)}'" in made.text
+        assert f"{SUITE.public_url}/issuer/token" in made.text
+        listed = await chair.get(page_of(unit))
+        assert listed.text.count("Not yet") == 2
+        assert credential[1] not in listed.text, "the secret is shown once"
+
+        answer = await system.post("/issuer/token", data=GRANT, auth=credential)
+        headers = signed_in(answer.json()["access_token"])
+        (mandate,) = (await office.app.http.get("/v1/mandates", headers=headers)).json()["items"]
+        assert (mandate["kind"], mandate["scopes"]) == ("machine", ["circulars"])
+        system.cookies.set(SESSION, credential[1])
+        page = await system.get(page_of(unit))
+        assert page.headers["location"].startswith("/sign-in"), "a credential is no session"
+        async with browser_of(started(office, tmp_path), unit.chair) as later:
+            used = (await later.get(page_of(unit, "zh"))).text
+        assert re.search(r"年\d+月\d+日</time> \d\d:\d\d", used), "also after a restart"
+        assert used.count("尚未使用") == 1
+
+        _, end = ends_in(listed)
+        for _ in range(2):  # a second click
+            assert (await chair.post(page_of(unit), data={"end": end})).status_code == 303
+        assert credential[0] not in (await chair.get(page_of(unit))).text
+        refused = await system.post("/issuer/token", data=GRANT, auth=credential)
+        assert (refused.status_code, refused.json()) == (401, {"error": "invalid_client"})
+        assert refused.headers["www-authenticate"] == 'Basic realm="gongyue"'
+        left = await office.app.http.get("/v1/mandates", headers=headers)
+        assert left.json()["items"] == [], "its last token is worth nothing, too"
+
+
+async def test_the_legal_representative_lets_a_system_read_with_the_same_credential(
+    office: Office, provider: Starlette
+) -> None:
+    unit = await office.member()
+    async with browser_of(provider, unit.chair) as chair:
+        form = form_in(await chair.get(page_of(unit)), "Office")
+        credential = credential_in(await chair.post(page_of(unit), data=form))
+        for button, may_read in (
+            ("allow", ["cases", "circulars", "vote"]),
+            ("limit", ["circulars"]),
+        ):
+            page = await chair.get(page_of(unit))
+            (id,) = re.findall(f'name="{button}" value="([^"]+)"', page.text)
+            for _ in range(2):  # a second click
+                assert (await chair.post(page_of(unit), data={button: id})).status_code == 303
+            answer = await chair.post("/issuer/token", data=GRANT, auth=credential)
+            me = await office.app.http.get(
+                "/v1/me", headers=signed_in(answer.json()["access_token"])
+            )
+            assert [one["may_read"] for one in me.json()["mandates"]] == [may_read]
+    # An earlier release gives a system only what its scopes say, and hashes the fields that it gets.
+    given = [one.data for one in await office.announced(RepresentativeAppointed)][-3:]
+    assert [one["scopes"] for one in given] == [["circulars"]] * 3
+    assert [one.get("reads_all") for one in given] == [None, True, None]
+
+
+async def test_a_form_that_is_sent_twice_connects_one_system(
+    office: Office, provider: Starlette
+) -> None:
+    unit = await office.member()
+    async with browser_of(provider, unit.chair) as chair:
+        form = form_in(await chair.get(page_of(unit)), "Office")
+        pages = await asyncio.gather(*(chair.post(page_of(unit), data=form) for _ in range(2)))
+        first, second = map(credential_in, pages)
+        assert first[0] == second[0]
+        for credential in (first, second):  # whichever page the browser shows
+            answer = await chair.post("/issuer/token", data=GRANT, auth=credential)
+            assert answer.status_code == 200
+        assert await machines(office) == 1
+
+        listed = await chair.get(page_of(unit))
+        await chair.post(page_of(unit), data=form_in(listed, "Office"))  # another one
+        await chair.post(page_of(unit), data={"end": ends_in(listed)[0]})
+        again = await chair.post(page_of(unit), data=form)
+        assert (again.status_code, "client_secret" in again.text) == (409, False)
+        assert "This system was ended" in again.text
+        assert await machines(office) == 2
+
+
+async def test_only_who_may_appoint_representatives_connects_systems(
+    office: Office, provider: Starlette
+) -> None:
+    unit, other = await office.member(), await office.member()
+    deputy = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "deputy"}}
+    await office.chair(unit).post(
+        f"{unit.path}/representatives", {**deputy, "scopes": ["vote", "circulars"]}, expect=201
+    )
+    form = {"key": "k", "name": "Office"}
+    for person, status in (("deputy", 403), (other.chair, 403), ("stranger", 403)):
+        async with browser_of(provider, person) as browser:
+            for page in (
+                await browser.get(page_of(unit)),
+                await browser.post(page_of(unit), data=form),
+            ):
+                assert page.status_code == status, person
+                assert 'role="alert"' in page.text
+                assert "client_secret" not in page.text
+    async with browser_of(provider) as nobody:
+        answer = await nobody.post(page_of(unit), data=form)
+        assert answer.headers["location"].startswith("/sign-in?to=%2Fissuer%2Fen%2Fsystems")
+    async with browser_of(provider, unit.chair) as chair:
+        foreign = {"Sec-Fetch-Site": "cross-site"}
+        answer = await chair.post(page_of(unit), data=form, headers=foreign)
+        assert (answer.status_code, "client_secret" in answer.text) == (403, False)
+    assert await machines(office) == 0
+
+
+async def test_a_refused_appointment_says_why_and_leaves_no_credential(
+    office: Office, provider: Starlette
+) -> None:
+    unit = await office.member()
+    async with browser_of(provider, unit.chair) as chair:
+        form = form_in(await chair.get(page_of(unit)), "长" * 201)
+        page = await chair.post(page_of(unit), data=form)
+        assert (page.status_code, "client_secret" in page.text) == (422, False)
+        assert 'role="alert"' in page.text
+        assert f'value="{form["name"]}"' in page.text
+    never_appointed = f"system-{'0' * 32}"
+    credential = (never_appointed, issuer.proof(never_appointed, 3600))
+    async with browser_of(provider) as system:
+        answer = await system.post("/issuer/token", data=GRANT, auth=credential)
+        assert answer.status_code == 401
+
+
+async def test_a_credential_is_not_called_wrong_while_the_api_is_down(tmp_path: Path) -> None:
+    def network(_: httpx.Request) -> httpx.Response:
+        raise httpx.ConnectError("no gateway")
+
+    (tmp_path / "issuer.json").write_text(json.dumps(issuer._jwk))
+    provider = create_provider(tmp_path / "issuer.json", SUITE, MAIL, httpx.MockTransport(network))
+    async with browser_of(provider) as system:
+        credential = ("system-1", issuer.proof("system-1", 3600))
+        answer = await system.post("/issuer/token", data=GRANT, auth=credential)
+        assert answer.status_code == 503
+
+
+async def machines(office: Office) -> int:
+    """How many systems were ever appointed."""
+    appointed = await office.announced(RepresentativeAppointed)
+    return sum(one.data["kind"] == "machine" for one in appointed)

@@ -1,0 +1,83 @@
+"""A mandate that runs out is news: once before its end, and once after."""
+
+from datetime import timedelta
+
+from shared.contracts.membership import MandateExpiring, MandateExpiryReported
+from shared.kernel.actor import Role
+from tests.integration.membership.office import DAY, Json, Office, Unit
+
+
+async def appoint(
+    office: Office, unit: Unit, name: str, term: timedelta, scope: str = "vote"
+) -> Json:
+    until = (await office.now() + term).isoformat()
+    body = {"kind": "entrusted", "name": name, "subject": {"sub": name}, "scopes": [scope]}
+    given: Json = await office.chair(unit).post(
+        f"{unit.path}/representatives", {**body, "valid_until": until}, expect=201
+    )
+    return given
+
+
+async def news(office: Office) -> list[tuple[str, bool]]:
+    """Whose mandates were announced, and whether as over. The registrars hear the same."""
+    to_unit = [event.data for event in await office.announced(MandateExpiring)]
+    assert to_unit == [event.data for event in await office.announced(MandateExpiryReported)]
+    return [(data["name"], data["is_over"]) for data in to_unit]
+
+
+async def test_the_end_of_a_mandate_is_announced_before_and_after(office: Office) -> None:
+    unit = await office.member()
+    await appoint(office, unit, "long", 30 * DAY)
+    await appoint(office, unit, "short", 4 * DAY)
+    removed = await appoint(office, unit, "removed", 30 * DAY)
+    await office.chair(unit).post(f"{unit.path}/representatives/{removed['id']}/removal")
+    await office.advance(DAY)
+    assert await news(office) == []
+    await office.advance(14 * DAY)
+    assert await news(office) == [("short", False), ("short", True)]
+    await office.advance(2 * DAY)
+    assert (await news(office))[2:] == [("long", False)]
+    await appoint(office, unit, "saves the member again", 300 * DAY)
+    await office.advance(20 * DAY)
+    assert (await news(office))[2:] == [("long", False), ("long", True)]
+
+
+async def test_what_ran_out_long_ago_or_after_the_unit_left_is_no_news(office: Office) -> None:
+    unit, left = await office.member(), await office.member()
+    await appoint(office, unit, "long ago", 2 * DAY)
+    await appoint(office, unit, "lately", 39 * DAY)
+    await appoint(office, left, "left", 39 * DAY)
+    await office.withdraw(left)
+    await office.skip(40 * DAY)
+    await office.run_timer("announce_expiries")
+    assert await news(office) == [("lately", True)]
+
+
+async def test_a_unit_is_unreachable_from_the_end_of_its_last_full_mandate_to_a_new_one(
+    office: Office,
+) -> None:
+    unit, second = await office.member(), office.app.as_("second", Role.REGISTRAR)
+    lasting = await office.registrar.pages(f"{unit.path}/representatives")
+    await appoint(office, unit, "deputy", 10 * DAY, "all")
+    await appoint(office, unit, "only votes", 300 * DAY)
+    for mandate in lasting:
+        for registrar in (office.registrar, second):
+            await registrar.act(mandate, "revocation", {"evidence": "来函"})
+
+    async def marks() -> tuple[bool, bool, bool]:
+        contact = (await office.read(unit))["contact"]
+        listed = await office.registrar.pages("/v1/members?lacks=reachability")
+        is_listed = unit.member_id in [one["id"] for one in listed]
+        return contact["mandates_ended"], contact["unreachable"], is_listed
+
+    await office.advance(9 * DAY)
+    assert await marks() == (False, False, False)
+    await office.advance(2 * DAY)
+    assert await marks() == (True, True, True)
+
+    code = await office.registrar.post(f"{unit.path}/claim-code", {"reasons": "到期。"}, expect=201)
+    await second.act(await second.get(f"/v1/claim-codes/{code['batch_id']}"), "release")
+    assert await marks() == (True, True, True)
+    claim = {"code": code["code"], "name": "李明"}
+    await office.app.as_("successor").post("/v1/claims", claim, expect=201)
+    assert await marks() == (False, False, False)

@@ -1,0 +1,103 @@
+"""Invitations: a member gives a mandate to a person whose `sub` it does not know."""
+
+import pytest
+
+from deploy.demo.caller import Caller, path_of
+from tests.integration.membership.office import DAY, Json, Office, Unit, facts
+
+
+async def invite(office: Office, unit: Unit, by: Caller | None = None, **changes: object) -> Json:
+    """Invite a representative as the unit's chair or as ``by``. Returns the invitation."""
+    body = {"kind": "entrusted", "name": "李敏", "scopes": ["vote"], **changes}
+    invited: Json = await (by or office.chair(unit)).post(
+        f"{unit.path}/invitations", body, expect=201
+    )
+    return invited
+
+
+async def accept(office: Office, invitation: Json, sub: str = "li.min", expect: int = 201) -> Json:
+    """Redeem the code of an invitation as ``sub``."""
+    answer: Json = await office.app.as_(sub).post(
+        "/v1/claims", {"code": invitation["code"]}, expect=expect
+    )
+    return answer
+
+
+async def test_an_invited_person_gets_the_mandate_and_finds_it_in_its_list(office: Office) -> None:
+    """Neither side needs to know an internal id: the person signs in and enters the code."""
+    unit = await office.member()
+    invitation = await invite(office, unit)
+    mandate = await accept(office, invitation)
+    assert (mandate["name"], mandate["kind"], mandate["scopes"]) == ("李敏", "entrusted", ["vote"])
+    (held,) = (await office.app.as_("li.min").get("/v1/mandates"))["items"]
+    assert (held["member_id"], held["is_member"], held["scopes"]) == (
+        unit.member_id,
+        True,
+        ["vote"],
+    )
+    assert (await accept(office, invitation, "another", 409))["reason"] == "used"
+
+
+async def test_open_invitations_are_listed_and_can_be_withdrawn(office: Office) -> None:
+    unit = await office.member()
+    invitation, chair = await invite(office, unit), office.chair(unit)
+    (listed,) = (await chair.get(f"{unit.path}/invitations"))["items"]
+    assert listed == {**invitation, "code": None}
+    await chair.ask("DELETE", path_of(invitation), expect=204)
+    assert (await chair.get(f"{unit.path}/invitations"))["items"] == []
+    assert (await accept(office, invitation, expect=409))["reason"] == "superseded"
+
+
+async def test_a_new_claim_code_does_not_end_invitations(office: Office) -> None:
+    """Registrars do not see invitations, which are the member's own affair."""
+    unit = await office.member()
+    invitation = await invite(office, unit)
+    await office.registrar.post(f"{unit.path}/claim-code", {"reasons": "x"}, expect=201)
+    assert len((await office.registrar.get("/v1/claim-codes"))["items"]) == 1
+    await accept(office, invitation)
+
+
+async def test_an_invitation_ends_with_the_mandate_of_the_inviter(office: Office) -> None:
+    unit = await office.member()
+    deputy = await accept(office, await invite(office, unit, scopes=["all"]), "deputy")
+    invitation = await invite(office, unit, office.app.as_("deputy"))
+    await office.chair(unit).post(f"{path_of(deputy)}/removal")
+    refused = await accept(office, invitation, expect=409)
+    assert facts(refused, "reason") == ("claim_code_not_valid", "inviter_left")
+
+
+@pytest.mark.parametrize(
+    ("changes", "status", "code"),
+    [
+        ({"kind": "machine"}, 422, "scopes_not_of_kind"),
+        ({"valid_until": "2020-01-01T00:00:00Z"}, 422, "mandate_term_not_valid"),
+        ({"kind": "legal_representative", "scopes": ["all"]}, 403, "not_the_legal_representative"),
+    ],
+)
+async def test_a_mandate_that_could_not_be_accepted_is_not_offered(
+    office: Office, changes: Json, status: int, code: str
+) -> None:
+    unit = await office.member()
+    await accept(office, await invite(office, unit, scopes=["all"]), "deputy")
+    body = {"kind": "entrusted", "name": "李敏", "scopes": ["vote"], **changes}
+    deputy = office.app.as_("deputy")
+    assert (await deputy.post(f"{unit.path}/invitations", body, expect=status))["code"] == code
+
+
+async def test_an_invitation_expires(office: Office) -> None:
+    unit = await office.member()
+    invitation = await invite(office, unit)
+    await office.advance(30 * DAY)
+    assert (await accept(office, invitation, expect=409))["reason"] == "expired"
+    assert (await office.chair(unit).get(f"{unit.path}/invitations"))["items"] == []
+
+
+async def test_who_represents_several_members_must_name_one(office: Office) -> None:
+    """Routes with the member in their path need no name."""
+    first, second = await office.member(), await office.member()
+    for unit in (first, second):
+        await accept(office, await invite(office, unit, scopes=["all"]), "both")
+    both = office.app.as_("both")
+    assert len((await both.get("/v1/mandates"))["items"]) == 2
+    await both.get(f"{first.path}/representatives")
+    await both.get(f"{second.path}/representatives")

@@ -1,0 +1,48 @@
+"""People whom the association knows, by what it has of them."""
+
+import pytest
+
+from services.membership.service import membership
+from shared.service import Service
+from tests.integration.membership.conftest import ALONE
+from tests.integration.membership.imports.test_named_representatives import naming
+from tests.integration.membership.office import Office, particulars_of
+
+
+@pytest.fixture
+async def service(service: Service) -> Service:
+    """The service where an address names a person."""
+    return membership(service.settings, ALONE.model_copy(update={"subject_claim": "email"}))
+
+
+async def is_known(office: Office, sub: str) -> bool:
+    return bool((await office.app.as_(sub).get("/v1/register/caller"))["is_known"])
+
+
+async def test_the_association_knows_whom_it_has_on_its_lists(office: Office) -> None:
+    applying, member, listed = office.unit(), await office.member(), office.unit()
+    mandate = {
+        "name": "李敏",
+        "subject": {"sub": "li@firm.example"},
+        "valid_from": "2026-01-01T00:00:00Z",
+    }
+    particulars = particulars_of(applying, contact_email="new@unit.example")
+    await office.apply(applying, particulars=particulars, entrusted=[mandate])
+    await office.import_file(naming({listed: "Zhang@unit.example"}))  # nobody has released it
+
+    known = {
+        "an applicant": applying.liaison,
+        "the legal representative of an applicant": applying.chair,
+        "who signs for an applicant": "li@firm.example",
+        "a representative": member.chair,
+        "a representative who waits for the release": "zhang@unit.example",
+        "the contact of a member, who gets claim codes": "liaison@unit.example",
+    }
+    assert [who for who, sub in known.items() if not await is_known(office, sub)] == []
+    for stranger in (
+        "chair.99",
+        "liaison@unit.example.cn",
+        "aliaison@unit.example",
+        "new@unit.example",
+    ):
+        assert not await is_known(office, stranger)

@@ -1,0 +1,84 @@
+"""What a representative reads on the pages about a unit and its mandates."""
+
+import re
+from typing import Any
+
+from deploy.demo.caller import path_of
+from services.portal.sign_in import MEMBER
+from tests.integration.membership.office import DAY, Office, Unit
+
+MANDATE = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "li"}, "scopes": ["all"]}
+
+
+async def appoint(office: Office, unit: Unit, expect: int = 201, **changes: Any) -> Any:
+    """Give 李敏 a mandate."""
+    path = f"{unit.path}/representatives"
+    return await office.chair(unit).post(path, {**MANDATE, **changes}, expect=expect)
+
+
+def choice(unit: Unit) -> dict[str, str]:
+    """The form with which a visitor chooses ``unit``."""
+    return {"act_for": unit.member_id}
+
+
+async def test_a_withdrawal_from_the_convention_is_not_called_retracted(office: Office) -> None:
+    unit = await office.member()
+    await office.withdraw(unit, await office.today() + 30 * DAY)
+    async with office.on_pages(unit.chair) as chair:
+        page = (await chair.get(f"/zh/members/{unit.member_id}")).text
+        endings = (await chair.get("/zh/endings")).text
+    assert "<dt>种类</dt><dd>退出公约</dd>" in page
+    assert "已撤回" not in page
+    assert "单位自行声明的退出，见该单位的页面" in endings
+
+
+async def test_a_person_with_two_units_is_asked_for_which_she_acts(office: Office) -> None:
+    first, second = await office.member(), await office.member()
+    for unit in (first, second):
+        await appoint(office, unit)
+    async with office.on_pages("li") as she:
+        asked = await she.get("/zh/endings?limit=5", follow_redirects=True)
+        assert "请选择您要代表哪家单位办理" in asked.text
+        back = await she.post(asked.url, data=choice(second), follow_redirects=True)
+        assert (back.status_code, back.url.raw_path) == (200, b"/zh/endings?limit=5")
+        away = await she.post("/zh/mandates?to=//other.example", data=choice(first))
+        assert away.headers["location"] == "/"
+
+
+async def test_a_person_who_loses_one_unit_keeps_the_other(office: Office) -> None:
+    first, second = await office.member(), await office.member()
+    lost, kept = await appoint(office, first), await appoint(office, second)
+    async with office.on_pages("li") as she:
+        await she.post("/zh/mandates", data=choice(first))
+        await office.chair(first).post(f"{path_of(lost)}/removal")
+        for path in ("/zh/", "/zh/inbox", "/zh/agenda", "/zh/endings"):
+            asked = await she.get(path, follow_redirects=True)
+            assert "您已不再代表此前选择的单位" in asked.text
+        assert (await she.post(asked.url, data=choice(second), follow_redirects=True)).is_success
+        await office.chair(second).post(f"{path_of(kept)}/removal")
+        await she.get("/zh/endings")
+        assert second.member_id not in she.cookies[MEMBER]
+
+
+async def test_a_first_mandate_counts_without_another_sign_in(office: Office) -> None:
+    unit = await office.member()
+    async with office.on_pages("li") as she:
+        await appoint(office, unit)
+        assert (await she.get("/zh/endings")).is_success
+        assert she.cookies[MEMBER] == unit.member_id
+
+
+async def test_the_page_shows_when_a_mandate_ends_and_the_refusal_how_to_continue_it(
+    office: Office,
+) -> None:
+    unit, day = await office.member(), await office.today() + 10 * DAY
+    await appoint(office, unit, valid_until=f"{day}T09:00:00+08:00")
+    refused = await appoint(office, unit, expect=409)
+    assert re.search("valid from its end|现有授权的到期时间", refused["detail"])
+    path = f"members/{unit.member_id}"
+    async with office.on_pages(unit.chair) as chair:
+        await chair.post("/zh/mandates", data=choice(unit))
+        assert re.search(f'"{day}">[^<]*</time> 09:00', (await chair.get(f"/zh/{path}")).text)
+        form = {"act": f"POST {path}/representatives", "key": "k" * 20, "kind": "entrusted"}
+        form |= {"name": "李敏", "subject.sub": "li", "scopes": "all", "valid_from": f"{day}T09:00"}
+        assert (await chair.post(f"/zh/{path}", data=form)).status_code == 303

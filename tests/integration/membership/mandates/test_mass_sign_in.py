@@ -1,0 +1,202 @@
+"""The morning on which a ballot opens: all members sign in within minutes, and strangers have used up the limit before."""
+
+import asyncio
+import json
+from collections.abc import AsyncIterator
+from itertools import count
+from pathlib import Path
+
+import httpx
+import pytest
+from pydantic import SecretStr
+
+from deploy.demo.member_list import invented_member_list
+from services.notifications.settings import NotificationsSettings
+from services.signin import codes
+from services.signin.by_mail import create_provider
+from services.signin.codes import LIFE_SECONDS, MAILS
+from tests.integration.http.sockets import listening
+from tests.integration.membership.office import Office
+from tests.support.eventually import eventually
+from tests.support.gateway import running_gateway
+from tests.support.mailbox import Mailbox, mailbox
+from tests.support.suite import SUITE, issuer
+
+SECRETARY = "secretary@association.example"
+FORM = (
+    f"/issuer/authorize?redirect_uri={SUITE.public_url}/signed-in"
+    "&code_challenge=x&code_challenge_method=S256"
+)
+AT_ONCE = 50
+
+
+class Network(httpx.AsyncBaseTransport):
+    """Connects the issuer with the API. Requests wait while it is not ``open``, and the next ``faults`` fail."""
+
+    def __init__(self, office: Office) -> None:
+        self._api = httpx.ASGITransport(office.app.app)
+        self.open = asyncio.Event()
+        self.open.set()
+        self.faults = 0
+        self.answered = 0
+
+    async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
+        if request.url.path in ("/v1/association", "/v1/mailbox"):  # the same for all addresses
+            return httpx.Response(404)
+        await self.open.wait()
+        if self.faults:
+            self.faults -= 1
+            raise httpx.ConnectError("no gateway")
+        answer = await self._api.handle_async_request(request)
+        self.answered += 1
+        return answer
+
+
+class Morning:
+    """The sign-in page behind a load balancer. ``now``: the clock of its codes."""
+
+    def __init__(self, network: Network, mails: Mailbox) -> None:
+        self.network = network
+        self.mails = mails
+        self.now = 1_000.0
+        self.url = ""
+        self.wire = httpx.AsyncHTTPTransport()
+        self._visitors = count(1)
+        self._read = 0
+        self._codes: dict[str, str] = {}
+
+    def browser(self) -> httpx.AsyncClient:
+        """A new browser, whose address is in the header of the load balancer."""
+        high, low = divmod(next(self._visitors), 250)
+        passed = {"X-Forwarded-For": f"198.18.{high}.{low}, 100.64.3.7"}
+        return httpx.AsyncClient(
+            transport=self.wire, base_url=self.url, headers=passed, trust_env=False, timeout=60
+        )
+
+    async def code_for(self, address: str) -> str:
+        """The code in the last e-mail to ``address``, which can still be on its way."""
+
+        async def arrived() -> str:
+            for email in self.mails.received[self._read :]:
+                self._codes[str(email["To"])] = str(email["Subject"])[:9]
+            self._read = len(self.mails.received)
+            return self._codes.pop(address, "")
+
+        return await eventually(arrived)
+
+    async def sign_in(self, address: str) -> None:
+        """Sign in with a new browser. Fails the test if that is not possible."""
+        browser = self.browser()
+        page = await browser.post(FORM, data={"address": address})
+        assert (page.status_code, 'name="code"' in page.text) == (200, True)
+        self.now += 0.1
+        done = await browser.post(FORM, data={"code": await self.code_for(address)})
+        assert "/signed-in?code=" in done.headers.get("location", ""), done.text
+
+    async def flood(self) -> None:
+        """Strangers want codes for many addresses until the limit is reached."""
+        for first in range(0, MAILS, AT_ONCE):
+            browser = self.browser()
+            await asyncio.gather(
+                *(
+                    browser.post(FORM, data={"address": f"{number}@other.example"})
+                    for number in range(first, first + AT_ONCE)
+                )
+            )
+
+
+def behind_a_load_balancer(configuration: str) -> str:
+    """Believes this machine, too, as if it were a private network."""
+    return configuration.replace("set_real_ip_from 10.0.0.0/8;", "set_real_ip_from 127.0.0.0/8;")
+
+
+@pytest.fixture
+async def morning(office: Office, tmp_path: Path) -> AsyncIterator[Morning]:
+    key = tmp_path / "issuer.json"
+    key.write_text(json.dumps(issuer._jwk))
+    async with mailbox() as mails:
+        morning = Morning(Network(office), mails)
+        provider = create_provider(
+            key,
+            SUITE.model_copy(update={"officers": f"{SECRETARY} secretary"}),
+            NotificationsSettings(
+                smtp_url=SecretStr(mails.url), mail_from="office@association.example"
+            ),
+            morning.network,
+            lambda: morning.now,
+        )
+        async with (
+            listening(provider) as server,
+            running_gateway(server.port, change=behind_a_load_balancer) as port,
+            morning.wire,
+        ):
+            morning.url = f"http://127.0.0.1:{port}"
+            yield morning
+
+
+async def members(office: Office, many: int) -> list[str]:
+    """The contact addresses of new members, who have not signed in before."""
+    job = await office.import_file(invented_member_list(many))
+    assert job["status"] == "done"
+    return [f"liaison{number:04}@unit{number:04}.example" for number in range(1, many + 1)]
+
+
+@pytest.mark.timeout(1_800)
+@pytest.mark.parametrize("many", [50, pytest.param(3_000, marks=pytest.mark.soak)])
+async def test_all_members_sign_in_after_strangers_have_used_up_the_limit(
+    office: Office, morning: Morning, many: int
+) -> None:
+    addresses = await members(office, many)
+    await morning.flood()
+    assert len(morning.mails.received) == MAILS
+    for first in range(0, many, AT_ONCE):
+        await asyncio.gather(*map(morning.sign_in, addresses[first : first + AT_ONCE]))
+    await morning.sign_in(SECRETARY)
+    assert morning.now < 1_000 + LIFE_SECONDS
+
+
+async def test_nobody_learns_from_the_page_who_is_a_member(
+    office: Office, morning: Morning, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(codes, "MAILS", 1)
+    (member,) = await members(office, 1)
+    await morning.browser().post(FORM, data={"address": "1@other.example"})
+
+    morning.network.open.clear()  # so the pages cannot depend on what the association knows
+    asked = (member, "liaison0002@unit0001.example", SECRETARY)
+    pages = [await morning.browser().post(FORM, data={"address": who}) for who in asked]
+    texts = {page.text.replace(who, "") for page, who in zip(pages, asked, strict=True)}
+    assert len(texts) == 1
+    assert "If the association knows" in texts.pop()
+    assert {page.status_code for page in pages} == {200}
+    assert len({tuple(page.headers) for page in pages}) == 1
+
+    morning.network.open.set()
+    assert await morning.code_for(member)
+    assert await morning.code_for(SECRETARY)
+
+    async def is_decided() -> bool:
+        return morning.network.answered == 2  # nobody asks about an officer
+
+    await eventually(is_decided)
+    assert sorted(str(email["To"]) for email in morning.mails.received) == sorted(
+        ["1@other.example", member, SECRETARY]
+    )
+
+
+async def test_a_stranger_cannot_lock_the_secretary_out_of_a_new_browser(morning: Morning) -> None:
+    stranger = morning.browser()
+    asked = [await stranger.post(FORM, data={"address": SECRETARY}) for _ in range(20)]
+    assert asked[-1].status_code == 429
+    await morning.code_for(SECRETARY)
+    await morning.sign_in(SECRETARY)
+
+
+async def test_members_get_their_codes_although_the_api_was_away_for_a_moment(
+    office: Office, morning: Morning, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(codes, "MAILS", 1)
+    (member,) = await members(office, 1)
+    await morning.browser().post(FORM, data={"address": "1@other.example"})
+    morning.network.faults = 1
+    await morning.sign_in(member)

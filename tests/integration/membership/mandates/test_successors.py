@@ -1,0 +1,83 @@
+"""The legal representative changes on the way. The former one does not get the company."""
+
+import asyncio
+
+from deploy.demo.caller import if_match, path_of
+from shared.contracts.membership import ApplicationWaits
+from shared.db.migrations import downgrade, upgrade
+from shared.service import Service
+from tests.integration.membership.imports.test_imports import a_list
+from tests.integration.membership.mandates.test_claim_codes import claim, codes
+from tests.integration.membership.office import DAY, Office, facts
+
+SUCCESSOR = {"legal_representative": "王强", "subject": {"sub": "wang"}}
+CHANGED = ("claim_code_not_valid", "representative_changed")
+
+
+async def test_a_successor_after_the_approval_gets_the_company_after_another_review(
+    office: Office,
+) -> None:
+    unit = office.unit()
+    path, wang = path_of(await office.approved(unit)), office.app.as_("wang")
+    await office.advance(20 * DAY)
+    named = await office.liaison(unit).post(f"{path}/succession", SUCCESSOR)
+    assert (named["status"], named["signature_due_on"]) == ("submitted", None)
+    assert named["review_due_on"] == f"{await office.today() + 30 * DAY}"
+    assert (await office.announced(ApplicationWaits))[-1].data["stage"] == "resubmitted"
+    await wang.post(f"{path}/instrument", expect=409)
+
+    await office.handle(named, "approval")
+    again = await office.liaison(unit).post(f"{path}/succession", SUCCESSOR, expect=409)
+    assert again["code"] == "nothing_changed", "a second click does not undo the approval"
+    await office.chair(unit).post(f"{path}/instrument", expect=404)
+    member = (await wang.post(f"{path}/instrument"))["member_id"]
+    (held,) = await office.registrar.pages(f"/v1/members/{member}/representatives")
+    assert (held["name"], held["subject"]["sub"]) == ("王强", "wang")
+
+
+async def test_the_registrar_who_approved_cannot_be_the_successor(office: Office) -> None:
+    unit = office.unit()
+    path, body = (
+        path_of(await office.approved(unit)),
+        {**SUCCESSOR, "subject": {"sub": "registrar"}},
+    )
+    problem = await office.liaison(unit).post(f"{path}/succession", body, expect=403)
+    assert problem["code"] == "handled_by_representative"
+
+
+async def letter(office: Office) -> dict[str, str]:
+    """A released code for a member that came from a list."""
+    await office.import_file(a_list(office.unit()))
+    (sent,) = await codes(office)
+    return sent
+
+
+async def enter_successor(office: Office, member_id: str, days: int = 0) -> None:
+    """A registrar enters another legal representative, from today on or after ``days``."""
+    path = f"/v1/members/{member_id}"
+    body = {"legal_representative": "王强", "valid_from": f"{await office.today() + days * DAY}"}
+    headers = if_match(await office.registrar.get(path))
+    await office.registrar.ask("PATCH", path, body, headers=headers, expect=200)
+
+
+async def test_a_letter_to_the_former_legal_representative_does_not_work(office: Office) -> None:
+    old = await letter(office)
+    await enter_successor(office, old["member_id"], days=2)
+    await office.registrar.post("/v1/claim-codes", {}, expect=409)
+    await office.skip(2 * DAY)
+    assert facts(await claim(office, old["code"], "zhang", expect=409), "reason") == CHANGED
+    (new,) = await codes(office)
+    assert new["legal_representative"] == "王强"
+    await claim(office, new["code"], "wang")
+
+
+async def test_the_upgrade_knows_to_whom_the_letters_in_the_post_went(
+    office: Office, service: Service
+) -> None:
+    old, unchanged = await letter(office), await letter(office)
+    await enter_successor(office, old["member_id"])
+    url = service.settings.database_url.get_secret_value()
+    await asyncio.to_thread(downgrade, url, service.migrations, "0020")
+    await asyncio.to_thread(upgrade, url, service.migrations)
+    assert facts(await claim(office, old["code"], "zhang", expect=409), "reason") == CHANGED
+    await claim(office, unchanged["code"])

@@ -1,0 +1,123 @@
+"""A unit hears of each change of its record."""
+
+from typing import Any
+
+from deploy.demo.caller import if_match, path_of
+from shared.contracts.membership import (
+    LegalRepresentativeActed,
+    MemberChangeDeclared,
+    MemberRecordChanged,
+    OfficeHandedOver,
+)
+from tests.integration.membership.mandates.test_claim_codes import second_registrar
+from tests.integration.membership.mandates.test_invitations import accept, invite
+from tests.integration.membership.office import DAY, Office, Unit
+
+AGENT = "agent"
+
+
+async def told(office: Office) -> list[dict[str, Any]]:
+    """What units were told."""
+    return [event.data for event in await office.announced(MemberRecordChanged)]
+
+
+async def with_agent(office: Office) -> Unit:
+    """A member that has given all powers to AGENT."""
+    unit = await office.member()
+    mandate = {"kind": "entrusted", "name": "李敏", "subject": {"sub": AGENT}, "scopes": ["all"]}
+    await office.chair(unit).post(f"{unit.path}/representatives", mandate, expect=201)
+    return unit
+
+
+async def test_a_colleague_hears_what_the_legal_representative_changed(office: Office) -> None:
+    unit = await with_agent(office)
+    headers = if_match(await office.read(unit))
+    body = {"legal_name_zh": "新名公司"}
+    await office.chair(unit).ask("PATCH", unit.path, body, headers=headers, expect=200)
+    await office.withdraw(unit)
+    assert await told(office) == []
+    news = await office.announced(LegalRepresentativeActed)
+    assert [one.data["changes"] for one in news] == [["names"], ["withdrawal"]]
+
+
+async def test_the_successor_and_the_registrars_hear_of_a_handover(office: Office) -> None:
+    unit, today = await office.member(), await office.today()
+    body = {"legal_name_zh": "新名公司", "legal_representative": "王强"}
+    headers = if_match(await office.read(unit))
+    await office.chair(unit).ask("PATCH", unit.path, body, headers=headers, expect=200)
+    invited = await invite(office, unit, kind="legal_representative", name="王强", scopes=["all"])
+    await office.withdraw(unit, today + 30 * DAY)
+    await accept(office, invited, "wang")
+    assert await office.announced(LegalRepresentativeActed) == [], "nobody else would read it"
+    (news,) = await office.announced(OfficeHandedOver)
+    said = [news.data[name] for name in ("legal_name_zh", "predecessor", "successor", "leaves_on")]
+    assert said == ["新名公司", "张磊", "王强", f"{today + 30 * DAY}"]
+    *_, last = await office.announced(MemberChangeDeclared)
+    assert (last.data["act"], last.data["changes"][0]["new"]) == ("handover", "王强")
+
+
+async def test_the_unit_hears_what_a_registrar_changed(office: Office) -> None:
+    unit = await office.member()
+    shown = await office.read(unit)
+    body = {
+        "contact_email": "other@unit.example",
+        "legal_name_zh": "新名公司",
+        "sectors": shown["sectors"],
+    }
+    await office.registrar.ask("PATCH", unit.path, body, headers=if_match(shown), expect=200)
+    (change,) = await told(office)
+    assert change["changes"] == ["names", "contact"], "the sectors are the same"
+    assert (change["by_registrar"], change["effective_on"]) == (
+        True,
+        (await office.today()).isoformat(),
+    )
+
+
+async def test_the_unit_hears_that_an_agent_declared_its_withdrawal(office: Office) -> None:
+    unit = await with_agent(office)
+    shown = await office.acting_for(unit, AGENT).post(f"{unit.path}/withdrawal", {})
+    assert shown["status"] == "ceased"
+    (change,) = await told(office)
+    assert (change["changes"], change["by_registrar"]) == (["withdrawal"], False)
+    ids = [event.type for event in await office.announced()]
+    ended = "membership.member.ended.v1"
+    assert ids.index(MemberRecordChanged.type) < ids.index(ended), "or no e-mail would arrive"
+
+
+async def test_the_unit_hears_that_an_agent_appoints_others(office: Office) -> None:
+    unit = await with_agent(office)
+    agent, path = office.acting_for(unit, AGENT), f"{unit.path}/representatives"
+    body = {"kind": "entrusted", "name": "王伟", "subject": {"sub": "w"}, "scopes": ["vote"]}
+    given = await agent.post(path, body, expect=201)
+    await agent.post(f"{path}/{given['id']}/removal")
+    assert [change["changes"] for change in await told(office)] == [
+        ["representative_appointed"],
+        ["representative_removed"],
+    ]
+
+
+async def test_the_unit_hears_that_somebody_accepted_the_invitation_of_an_agent(
+    office: Office,
+) -> None:
+    unit = await with_agent(office)
+    await accept(office, await invite(office, unit), "invited by the chair")
+    assert await told(office) == []
+    await accept(office, await invite(office, unit, office.acting_for(unit, AGENT)))
+    assert [change["changes"] for change in await told(office)] == [["representative_appointed"]]
+
+
+async def test_who_has_left_the_firm_loses_the_mandate_once_two_registrars_agree(
+    office: Office,
+) -> None:
+    unit, second = await office.member(), second_registrar(office)
+    (held,) = (await office.registrar.get(f"{unit.path}/representatives"))["items"]
+    path, body = f"{path_of(held)}/revocation", {"evidence": "来函〔2026〕第 8 号"}
+    asked = await office.registrar.post(path, body)
+    assert (asked["status"], asked["allowed_actions"]) == ("valid", [])
+    assert asked["revocation"]["evidence"] == body["evidence"]
+    assert (await office.chair(unit).get(path_of(held)))["revocation"] is None
+    assert await told(office) == []
+    ended = await second.post(path, body)
+    assert ended["status"] == "ended"
+    assert [change["changes"] for change in await told(office)] == [["representative_removed"]]
+    await office.chair(unit).ask("POST", f"{unit.path}/withdrawal", {}, expect=403)

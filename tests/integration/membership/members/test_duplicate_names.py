@@ -1,0 +1,139 @@
+"""One company with two identifiers would have two votes. So a person confirms a name that another unit has."""
+
+from deploy.demo.caller import if_match
+from shared.contracts.membership import MemberChangeDeclared
+from shared.kernel.actor import Role
+from tests.integration.membership.imports.test_change_lists import exported, rows_of, written
+from tests.integration.membership.imports.test_imports import a_list, report
+from tests.integration.membership.members.test_particulars import change
+from tests.integration.membership.office import DAY, Office, facts, particulars_of
+
+NAME, RESPELLED = "华云（北京）科技有限公司", "華雲(北京) 科技有限公司"
+CONFIRMED = {"name_confirmed": True}
+
+
+async def test_a_second_identifier_with_the_name_of_a_member_is_approved_only_if_confirmed(
+    office: Office,
+) -> None:
+    first, second = await office.member(office.unit(NAME)), office.unit(RESPELLED)
+    application = await office.apply(second)
+    problem = await office.handle(application, "approval", expect=409)
+    assert facts(problem, "identifier") == ("name_taken", first.identifier)
+    assert problem["errors"][0]["pointer"] == "/name_confirmed"
+    await office.sign(second, await office.handle(application, "approval", CONFIRMED))
+    again = await change(office, first, legal_name_zh=NAME, contact_email="b@unit.example")
+    assert again.status_code == 200, "a form sends the name with every change"
+
+
+async def test_the_page_offers_the_confirmation_once_it_has_asked(office: Office) -> None:
+    first = await office.member(office.unit(NAME))
+    application = await office.apply(office.unit(NAME))
+    path, box = f"applications/{application['id']}", 'name="name_confirmed"'
+    form = {"act": f"POST {path}/approval", "etag": "*"}
+    async with office.on_pages("registrar", Role.REGISTRAR) as registrar:
+        page = f"/en/{path}?do=approval"
+        assert box not in (await registrar.get(page)).text
+        asked = (await registrar.post(page, data=form)).text
+        assert box in asked
+        assert f"The unit with the identifier {first.identifier} has this name" in asked
+        assert (await registrar.post(page, data=form | CONFIRMED)).status_code == 303
+
+
+async def test_an_approved_applicant_has_its_name_and_a_former_member_does_not(
+    office: Office,
+) -> None:
+    await office.withdraw(await office.member(office.unit(NAME)))
+    await office.approved(office.unit(NAME))
+    await office.handle(await office.apply(office.unit(NAME)), "approval", expect=409)
+
+
+async def test_a_member_takes_the_name_of_another_only_if_confirmed_and_the_registrars_hear_it(
+    office: Office,
+) -> None:
+    famous, unit = await office.member(office.unit(NAME)), await office.member()
+    for name in (
+        {"legal_name_zh": NAME},
+        {"legal_name_en": particulars_of(famous)["legal_name_en"]},
+    ):
+        refused = await change(office, unit, **name)
+        assert facts(refused.json(), "identifier") == ("name_taken", famous.identifier)
+    assert await office.announced(MemberChangeDeclared) == []
+    await change(office, unit, legal_name_zh=NAME, legal_representative="王强", **CONFIRMED)
+    (news,) = await office.announced(MemberChangeDeclared)
+    assert (news.data["legal_name_zh"], news.data["namesake"]) == (unit.name, famous.identifier)
+    assert news.data["changes"] == [
+        {"field": "legal_name_zh", "old": unit.name, "new": NAME},
+        {"field": "legal_representative", "old": "张磊", "new": "王强"},
+    ]
+
+
+async def test_only_registrars_learn_of_a_name_that_another_unit_plans(office: Office) -> None:
+    planning, unit, third = [await office.member() for _ in range(3)]
+    later = f"{await office.today() + 30 * DAY}"
+    await change(office, planning, legal_name_zh=NAME, valid_from=later)
+    headers = if_match(await office.read(third))
+    await office.registrar.ask(
+        "PATCH", third.path, {"legal_name_zh": NAME}, headers=headers, expect=409
+    )
+    assert (await change(office, unit, legal_name_zh=NAME)).status_code == 200
+    *_, news = await office.announced(MemberChangeDeclared)
+    assert news.data["namesake"] == planning.identifier
+    assert (await change(office, third, legal_name_zh=unit.name)).status_code == 200, "given up"
+
+
+async def test_a_list_repeats_the_name_that_a_member_or_a_row_above_has(office: Office) -> None:
+    await office.member(office.unit(NAME))
+    units = [office.unit(RESPELLED), office.unit("甲公司"), office.unit("甲 公司")]
+    job = await office.import_file(a_list(*units))
+    assert await report(office, job) == {
+        2: ["legal_name_zh: another unit has this name"],
+        3: [],
+        4: ["legal_name_zh: the unit on line 3 has this name"],
+    }
+    assert "第 3 行" in (await rows_of(office, job))[2]["reasons"][0]["zh"]
+    lines = zip(
+        a_list(*units).decode().splitlines(), ("确认名称", RESPELLED, "", "甲公司"), strict=True
+    )
+    job = await office.import_file("\n".join(map(",".join, lines)).encode())
+    assert (job["status"], job["left_out"]) == ("done", [])
+
+
+async def test_a_list_with_changes_asks_only_about_new_names(office: Office) -> None:
+    await office.member(office.unit(NAME))
+    await office.member()
+    rows = await exported(office)
+    rows[1]["legal_name_zh"] = NAME
+    job = await office.import_file(written(rows), has_changes=True)
+    assert await report(office, job) == {3: ["legal_name_zh: another unit has this name"]}
+    rows[0]["name_confirmed"], rows[1]["name_confirmed"] = "", NAME
+    assert (await office.import_file(written(rows), has_changes=True))["status"] == "done"
+    again = await office.import_file(written(await exported(office)), has_changes=True)
+    assert again["status"] == "done"
+
+
+async def test_the_registrars_hear_what_a_member_does_by_itself(office: Office) -> None:
+    unit = await office.member()
+    today, headers = await office.today(), if_match(await office.read(unit))
+    body = {"legal_name_zh": NAME}
+    await office.registrar.ask("PATCH", unit.path, body, headers=headers, expect=200)
+    await change(office, unit, contact_email="b@unit.example")
+    assert await office.announced(MemberChangeDeclared) == []
+    await office.withdraw(unit, today + 9 * DAY)
+    await office.chair(unit).ask("DELETE", f"{unit.path}/withdrawal", expect=200)
+    heir = {
+        "kind": "legal_representative",
+        "name": "王强",
+        "subject": {"sub": "w"},
+        "scopes": ["all"],
+    }
+    await office.chair(unit).post(f"{unit.path}/representatives", heir, expect=201)
+    news = [event.data for event in await office.announced(MemberChangeDeclared)]
+    assert [(one["act"], one["effective_on"], one["changes"]) for one in news] == [
+        ("withdrawal", f"{today + 9 * DAY}", []),
+        ("withdrawal_retraction", f"{today}", []),
+        (
+            "particulars",
+            f"{today}",
+            [{"field": "legal_representative", "old": "张磊", "new": "王强"}],
+        ),
+    ]

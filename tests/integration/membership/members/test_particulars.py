@@ -1,0 +1,195 @@
+"""Changes of a member's particulars. Each change is valid from a day."""
+
+from typing import Any
+
+import httpx
+import pytest
+
+from deploy.demo.caller import if_match
+from shared.contracts.membership import ContactsAnnounced, MemberParticularsChanged
+from tests.integration.membership.office import DAY, Office, Unit, facts
+
+
+async def change(office: Office, unit: Unit, **changes: Any) -> httpx.Response:
+    """Change the unit's particulars as its chair, with the current version in If-Match."""
+    chair = office.chair(unit)
+    seen = await chair.get(unit.path)
+    return await chair.ask("PATCH", unit.path, changes, headers=if_match(seen))
+
+
+async def test_register_of_a_past_day_shows_the_name_of_that_day(office: Office) -> None:
+    unit = await office.member(office.unit("旧名有限公司"))
+    joined_on = await office.today()
+    await office.advance(10 * DAY)
+    renamed_on = joined_on + 6 * DAY
+    answer = await change(
+        office, unit, legal_name_zh="新名有限公司", valid_from=renamed_on.isoformat()
+    )
+    assert answer.json()["legal_name_zh"] == "新名有限公司"
+    for day, name in (
+        (joined_on, "旧名有限公司"),
+        (renamed_on - DAY, "旧名有限公司"),
+        (renamed_on, "新名有限公司"),
+        (await office.today(), "新名有限公司"),
+    ):
+        (shown,) = await office.public.pages(f"/v1/members?as_of={day}")
+        assert shown["legal_name_zh"] == name
+    found = await office.public.pages(f"/v1/members?as_of={joined_on}&q=旧名")
+    assert [m["id"] for m in found] == [unit.member_id]
+    assert len(await office.public.pages("/v1/members?q=旧名")) == 1
+    history = await office.public.get(f"{unit.path}/history")
+    assert [(n["valid_from"], n["legal_name_zh"]) for n in history["names"]] == [
+        (joined_on.isoformat(), "旧名有限公司"),
+        (renamed_on.isoformat(), "新名有限公司"),
+    ]
+
+
+async def test_a_name_can_be_corrected_behind_a_later_change_of_the_telephone_number(
+    office: Office,
+) -> None:
+    unit = await office.member(office.unit("错名有限公司"))
+    joined_on = await office.today()
+    await office.advance(10 * DAY)
+    await change(office, unit, contact_phone="010-88888888")
+    corrected = {"legal_name_zh": "正名有限公司", "valid_from": joined_on.isoformat()}
+    assert (await change(office, unit, **corrected)).status_code == 200
+    for day in (joined_on, await office.today()):
+        (shown,) = await office.public.pages(f"/v1/members?as_of={day}")
+        assert shown["legal_name_zh"] == "正名有限公司"
+    contact = (await office.read(unit))["contact"]
+    assert contact["contact_phone"] == "010-88888888"
+    *_, event = await office.announced(MemberParticularsChanged)
+    assert event.data["legal_name_zh"] == "正名有限公司"
+
+
+async def test_the_public_history_has_no_changes_of_private_particulars(office: Office) -> None:
+    unit = await office.member()
+    await change(office, unit, contact_phone="010-88888888")
+    await change(office, unit, legal_name_en="Renamed Ltd.")
+    history = await office.public.get(f"{unit.path}/history")
+    assert [name["legal_name_en"] for name in history["names"]][1:] == ["Renamed Ltd."]
+    movements = await office.public.pages("/v1/register/movements")
+    assert [m["kind"] for m in movements] == ["joined", "particulars_changed"]
+
+
+async def test_a_change_with_a_future_day_is_announced_on_that_day(office: Office) -> None:
+    unit = await office.member(office.unit("旧名有限公司"))
+    day = await office.today() + 5 * DAY
+    answer = await change(office, unit, legal_name_zh="新名有限公司", valid_from=day.isoformat())
+    assert answer.json()["legal_name_zh"] == "旧名有限公司"
+    await office.advance(5 * DAY)
+    assert (await office.read(unit))["legal_name_zh"] == "新名有限公司"
+    names = [e.data["legal_name_zh"] for e in await office.announced(MemberParticularsChanged)]
+    assert names == ["旧名有限公司", "新名有限公司"]
+
+
+async def test_event_of_a_change_has_all_public_particulars(office: Office) -> None:
+    unit = await office.member()
+    await change(office, unit, sectors=["venue_operator", "access_service"])
+    (event,) = await office.announced(MemberParticularsChanged)
+    assert event.data["sectors"] == ["access_service", "venue_operator"]
+    assert (event.data["legal_name_zh"], event.data["identifier"]) == (unit.name, unit.identifier)
+    assert event.data["register_version"] == 3
+    assert "contact_email" not in event.data
+    movements = await office.public.pages("/v1/register/movements")
+    assert [m["kind"] for m in movements] == ["joined", "particulars_changed"]
+
+
+async def test_new_contact_addresses_are_announced(office: Office) -> None:
+    unit = await office.member()
+    await change(office, unit, contact_email="new@unit.example")
+    contacts = [e.data["contacts"] for e in await office.announced(ContactsAnnounced)]
+    assert contacts == [
+        [{"member_id": unit.member_id, "email": email}]
+        for email in ("liaison@unit.example", "new@unit.example")
+    ]
+
+
+async def test_later_of_two_changes_on_one_day_counts(office: Office) -> None:
+    unit = await office.member(office.unit("甲公司"))
+    for name in ("乙公司", "丙公司"):
+        assert (await change(office, unit, legal_name_zh=name)).status_code == 200
+    shown = await office.public.pages(f"/v1/members?as_of={await office.today()}")
+    assert [m["legal_name_zh"] for m in shown] == ["丙公司"]
+
+
+async def test_change_without_effect_or_from_an_impossible_day_is_refused(office: Office) -> None:
+    unit = await office.member()
+    today = await office.today()
+    back_dated = await change(
+        office, unit, legal_name_zh="新名", valid_from=(today - DAY).isoformat()
+    )
+    assert back_dated.status_code == 409
+    assert facts(back_dated.json(), "earliest_on") == ("particulars_back_dated", today.isoformat())
+    unchanged = await change(office, unit, legal_name_zh=unit.name)
+    assert (unchanged.status_code, unchanged.json()["code"]) == (409, "nothing_changed")
+
+
+@pytest.mark.parametrize(
+    ("field", "value"),
+    [
+        ("legal_name_zh", None),
+        ("legal_name_en", ""),
+        ("sectors", None),
+        ("sectors", []),
+        ("legal_representative", None),
+        ("contact_email", None),
+        ("contact_email", "nobody"),
+        ("unreachable", None),
+        ("member_since", "2001-01-01"),
+    ],
+)
+async def test_invalid_value_is_refused_with_its_field(
+    office: Office, field: str, value: Any
+) -> None:
+    unit = await office.member()
+    answer = await change(office, unit, **{field: value})
+    assert answer.status_code == 422
+    assert answer.json()["errors"][0]["pointer"].startswith(f"/{field}")
+
+
+async def test_unknown_sector_is_refused_with_a_list_of_the_sectors(office: Office) -> None:
+    answer = await change(office, await office.member(), sectors=["bakery"])
+    assert (answer.status_code, answer.json()["code"]) == (422, "sector_unknown")
+    assert "access_service" in answer.json()["sectors"]
+
+
+async def test_optional_fields_can_be_cleared(office: Office) -> None:
+    unit = await office.member()
+    await change(office, unit, group="示例集团", contact_phone="+86 10 1234 5678")
+    answer = await change(office, unit, group=None, contact_phone=None)
+    assert answer.json()["group"] is None
+    assert answer.json()["contact"]["contact_phone"] is None
+
+
+async def test_name_that_starts_like_a_spreadsheet_formula_is_refused(office: Office) -> None:
+    unit = await office.member()
+    answer = await change(office, unit, legal_name_en="=HYPERLINK(1)")
+    assert answer.status_code == 422
+    (error,) = answer.json()["errors"]
+    assert (error["pointer"], error["code"], error["message"]) == (
+        "/legal_name_en",
+        "starts_like_a_spreadsheet_formula",
+        "This cannot begin with = + - or @",
+    )
+
+
+async def test_change_needs_the_current_version_of_the_member(office: Office) -> None:
+    unit = await office.member()
+    chair = office.chair(unit)
+    seen = await chair.get(unit.path)
+    body = {"legal_name_zh": "新名"}
+    assert (await chair.ask("PATCH", unit.path, body)).status_code == 428
+    await chair.ask("PATCH", unit.path, body, headers=if_match(seen), expect=200)
+    stale = await office.registrar.ask("PATCH", unit.path, body, headers=if_match(seen))
+    assert (stale.status_code, stale.json()["code"]) == (412, "outdated")
+
+
+async def test_particulars_of_a_former_member_cannot_be_changed(office: Office) -> None:
+    unit = await office.member()
+    await office.withdraw(unit)
+    seen = await office.read(unit)
+    answer = await office.registrar.ask(
+        "PATCH", unit.path, {"legal_name_zh": "新名"}, headers=if_match(seen)
+    )
+    assert facts(answer.json(), "ended_by") == ("not_member", "withdrawn")

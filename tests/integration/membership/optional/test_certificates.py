@@ -1,0 +1,54 @@
+"""Certificates of membership: who gets one, and who can read it."""
+
+import hashlib
+
+from deploy.demo.caller import path_of
+from shared.contracts.membership import CertificateIssued
+from tests.integration.membership.office import Office
+
+
+async def test_a_unit_and_the_registrar_get_certificates(office: Office) -> None:
+    unit = await office.member()
+    for caller in (office.chair(unit), office.registrar):
+        made = await caller.post(f"{unit.path}/certificates", expect=201)
+        assert made["legal_name_zh"] == unit.name
+        assert made["identifier"] == unit.identifier
+        assert made["as_of"] == made["member_since"] == str(await office.today())
+        register = await office.public.get("/v1/register")
+        assert made["register_version"] == register["register_version"]
+        assert await caller.get(path_of(made)) == made
+        issued = (await office.announced(CertificateIssued))[-1].data
+        digest = hashlib.sha256(made["original"].encode()).hexdigest()
+        assert issued == {
+            "certificate_id": made["id"],
+            "member_id": unit.member_id,
+            "digest": digest,
+        }
+
+
+async def test_a_certificate_does_not_change_with_the_register(office: Office) -> None:
+    unit = await office.member()
+    made = await office.registrar.post(f"{unit.path}/certificates", expect=201)
+    headers = {"If-Match": "*"}
+    body = {"legal_name_zh": "新名公司"}
+    await office.registrar.ask("PATCH", unit.path, body, headers=headers, expect=200)
+    assert await office.registrar.get(path_of(made)) == made
+
+
+async def test_nobody_else_gets_or_reads_one(office: Office) -> None:
+    unit, other = await office.member(), await office.member()
+    made = await office.chair(unit).post(f"{unit.path}/certificates", expect=201)
+    for caller, status in ((office.chair(other), 403), (office.public, 401)):
+        await caller.post(f"{unit.path}/certificates", expect=status)
+        await caller.get(path_of(made), expect=status)
+    elsewhere = f"{other.path}/certificates/{made['id']}"
+    await office.chair(other).get(elsewhere, expect=404)
+    await office.registrar.get(elsewhere, expect=404)
+
+
+async def test_a_former_member_gets_none(office: Office) -> None:
+    unit = await office.member()
+    await office.withdraw(unit)
+    problem = await office.registrar.post(f"{unit.path}/certificates", expect=409)
+    assert problem["code"] == "not_member"
+    assert await office.scalar("SELECT count(*) FROM certificates") == 0

@@ -1,0 +1,425 @@
+"""Random walk through the acts on three units. The register must stay consistent, however late the timers run."""
+
+import asyncio
+from collections import Counter
+from collections.abc import Awaitable, Callable, Coroutine, Sequence
+from datetime import timedelta
+from typing import Any, ClassVar, TypeVar
+
+from hypothesis import settings
+from hypothesis import strategies as st
+from hypothesis.stateful import (
+    RuleBasedStateMachine,
+    initialize,
+    invariant,
+    precondition,
+    rule,
+    run_state_machine_as_test,
+)
+from sqlalchemy import text
+
+from services.membership.applications.usecases import applications
+from services.membership.endings import usecases as endings
+from services.membership.endings.domain.entering import RegisteredAct
+from services.membership.mandates import usecases as representatives
+from services.membership.members import usecases as members
+from services.membership.register import usecases as register
+from services.membership.register.domain.mandate import Appointment, MandateKind
+from services.membership.register.domain.particulars import Particulars
+from services.membership.register.domain.period import (
+    Annulment,
+    AnnulmentOutcome,
+    Cancellation,
+    Ending,
+    Reversal,
+)
+from services.membership.register.store.members import get_member
+from services.membership.service import membership
+from shared.contracts.base import Envelope, RegisterChange
+from shared.contracts.membership import MemberAcceded, MemberEnded, RegisterDigested
+from shared.db.migrations import upgrade
+from shared.db.roster import members_at, watermark
+from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
+from shared.db.roster_check import check_roster
+from shared.db.rulebooks import keep_rulebook
+from shared.db.work import Database, Work
+from shared.kernel.actor import Actor, Role, Scope, Subject
+from shared.kernel.chain import EMPTY_HEAD
+from shared.kernel.errors import Refusal
+from shared.kernel.ids import new_id
+from shared.kernel.versions import ANY_VERSION
+from tests.integration.membership.office import Unit, particulars_of
+from tests.integration.membership.test_event_handlers import one_is_enough
+from tests.support.postgres import ZONE, TestPostgres
+from tests.support.suite import ISSUER
+
+T = TypeVar("T")
+
+UNITS = [Unit(number, f"示例{number}号公司") for number in (1, 2, 3)]
+REGISTRAR = Actor(Subject(ISSUER, "registrar"), frozenset({Role.REGISTRAR}))
+AGENT = Actor(Subject(ISSUER, "agent"))
+CHANGES = {event.type: event for event in ROSTER_EVENTS}
+
+units = st.sampled_from(UNITS)
+days = st.none() | st.just(0) | st.integers(1, 40)
+spans = st.sampled_from([timedelta(minutes=1), timedelta(hours=13), timedelta(days=20)])
+
+
+class Membership(RuleBasedStateMachine):
+    """Three units, their representatives, a case officer and the clock. A refusal is fine, any other error is not."""
+
+    postgres: ClassVar[TestPostgres]
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.runner = asyncio.Runner()
+        self.database = Database(self.postgres.clone("membership", _migrate), zone=ZONE)
+        self.member_ids: dict[str, str] = {}
+        self.application_ids: dict[str, str] = {}
+        self.cases: list[tuple[str, str]] = []
+        self.mandates: list[tuple[str, str]] = []
+        self.events: list[Envelope] = []
+        self.changes: list[RegisterChange] = []
+        self.counted: Counter[str] = Counter()
+        self.running: dict[str, str] = {}
+        self.head = EMPTY_HEAD
+
+    def run(self, act: Coroutine[Any, Any, T]) -> T:
+        return self.runner.run(act)
+
+    async def attempt(self, act: Callable[[Work], Awaitable[T]]) -> T | None:
+        """Run ``act`` in a transaction. None if the act is refused; the transaction is then rolled back."""
+        try:
+            async with self.database.begin() as work:
+                return await act(work)
+        except Refusal:
+            return None
+
+    @initialize()
+    def all_units_are_members(self) -> None:
+        """One registrar is enough here, so that units can return."""
+        self.run(self.attempt(lambda work: keep_rulebook(work, one_is_enough(work.now))))
+        for unit in UNITS:
+            self.becomes_a_member(unit)
+
+    @rule(unit=units)
+    def becomes_a_member(self, unit: Unit) -> None:
+        self.applies(unit)
+        self.is_approved(unit)
+        self.signs(unit)
+
+    @rule(unit=units)
+    def applies(self, unit: Unit) -> None:
+        application = self.run(
+            self.attempt(
+                lambda work: applications.submit_application(
+                    work,
+                    Subject(ISSUER, unit.liaison),
+                    identifier=unit.identifier,
+                    particulars=Particulars.checked(**particulars_of(unit)),
+                    legal_representative_subject=Subject(ISSUER, unit.chair),
+                    accepts_rules=True,
+                    entrusted=[],
+                    most=100,
+                )
+            )
+        )
+        if application is not None:
+            self.application_ids[unit.identifier] = application.id
+
+    def on_application(self, unit: Unit, act: Callable[..., Awaitable[Any]], actor: Actor) -> Any:
+        if (application_id := self.application_ids.get(unit.identifier)) is None:
+            return None
+        return self.run(self.attempt(lambda work: act(work, application_id, actor, ANY_VERSION)))
+
+    def is_approved(self, unit: Unit) -> None:
+        self.on_application(unit, applications.approve_application, REGISTRAR)
+
+    @rule(unit=units)
+    def retracts_its_application(self, unit: Unit) -> None:
+        liaison = Actor(Subject(ISSUER, unit.liaison))
+        self.on_application(unit, applications.retract_application, liaison)
+
+    def signs(self, unit: Unit) -> None:
+        chair = Actor(Subject(ISSUER, unit.chair))
+        signed = self.on_application(unit, applications.sign_instrument, chair)
+        if signed is not None:
+            self.member_ids[unit.identifier] = signed.member_id
+
+    def on_member(self, unit: Unit, act: Callable[[Work, str], Awaitable[T]]) -> T | None:
+        if (member_id := self.member_ids.get(unit.identifier)) is None:
+            return None
+        return self.run(self.attempt(lambda work: act(work, member_id)))
+
+    @rule(unit=units, day=days)
+    def withdraws(self, unit: Unit, day: int | None) -> None:
+        self.on_member(unit, lambda work, of: endings.withdraw(work, of, day_in(work, day), AGENT))
+
+    @rule(unit=units)
+    def takes_its_withdrawal_back(self, unit: Unit) -> None:
+        self.retracts(unit, Ending.WITHDRAWN)
+
+    @rule(unit=units)
+    def has_its_ending_reversed(self, unit: Unit) -> None:
+        self.on_member(unit, reversed_by_two)
+
+    @rule(unit=units, successor=units, day=days)
+    def merges(self, unit: Unit, successor: Unit, day: int | None) -> None:
+        if (into := self.member_ids.get(successor.identifier)) is not None:
+            self.on_member(unit, lambda work, of: merge(work, of, into, day))
+
+    @rule(pair=st.permutations(UNITS), day=st.integers(1, 40), leaves=days)
+    def merges_while_its_successor_leaves(
+        self, pair: list[Unit], day: int, leaves: int | None
+    ) -> None:
+        unit, into = (self.member_ids[unit.identifier] for unit in pair[:2])
+
+        async def both() -> None:
+            await asyncio.gather(
+                self.attempt(lambda work: merge(work, unit, into, day)),
+                self.attempt(
+                    lambda work: endings.withdraw(work, into, day_in(work, leaves), AGENT)
+                ),
+            )
+
+        self.run(both())
+
+    @rule(unit=units, day=days)
+    def is_dissolved(self, unit: Unit, day: int | None) -> None:
+        self.on_member(
+            unit,
+            lambda work, of: endings.dissolve_member(
+                work, of, RegisteredAct("2026-118", day_in(work, day)), None, ANY_VERSION
+            ),
+        )
+
+    @rule(unit=units, kind=st.sampled_from([Ending.MERGED, Ending.DISSOLVED]))
+    def is_not_merged_or_dissolved_after_all(self, unit: Unit, kind: Ending) -> None:
+        self.retracts(unit, kind)
+
+    def retracts(self, unit: Unit, kind: Ending) -> None:
+        self.on_member(unit, lambda work, of: endings.retract_ending(work, of, kind, AGENT))
+
+    @rule(unit=units, day=days)
+    def is_cancelled(self, unit: Unit, day: int | None) -> None:
+        case_id = new_id("cas")
+        self.cases.append((unit.identifier, case_id))
+        self.on_member(unit, lambda work, of: cancel(work, of, case_id, day))
+
+    @precondition(lambda self: self.cases)
+    @rule(data=st.data())
+    def has_its_cancellation_repeated(self, data: st.DataObject) -> None:
+        identifier, case_id = data.draw(st.sampled_from(self.cases))
+        unit = next(unit for unit in UNITS if unit.identifier == identifier)
+        self.on_member(unit, lambda work, of: cancel(work, of, case_id, None))
+
+    @precondition(lambda self: self.cases)
+    @rule(data=st.data(), outcome=st.sampled_from(AnnulmentOutcome), back=st.integers(0, 3))
+    def has_its_cancellation_annulled(
+        self, data: st.DataObject, outcome: AnnulmentOutcome, back: int
+    ) -> None:
+        identifier, case_id = data.draw(st.sampled_from(self.cases))
+        unit = next(unit for unit in UNITS if unit.identifier == identifier)
+        self.on_member(
+            unit,
+            lambda work, of: endings.annul_cancellation(
+                work, of, Annulment(case_id, outcome, work.today - timedelta(days=back))
+            ),
+        )
+
+    @rule(unit=units, day=days)
+    def withdraws_while_it_is_cancelled(self, unit: Unit, day: int | None) -> None:
+        if (member_id := self.member_ids.get(unit.identifier)) is None:
+            return
+        case_id = new_id("cas")
+        self.cases.append((unit.identifier, case_id))
+
+        async def both() -> None:
+            await asyncio.gather(
+                self.attempt(
+                    lambda work: endings.withdraw(work, member_id, day_in(work, day), AGENT)
+                ),
+                self.attempt(lambda work: cancel(work, member_id, case_id, day)),
+            )
+
+        self.run(both())
+
+    @rule(unit=units, day=days, number=st.integers(1, 9))
+    def changes_its_name(self, unit: Unit, day: int | None, number: int) -> None:
+        name = {"legal_name_zh": f"{unit.name}（{number}）"}
+        change = members.change_particulars
+        self.on_member(unit, lambda w, of: change(w, of, day_in(w, day), name, AGENT, ANY_VERSION))
+
+    @rule(unit=units, kind=st.sampled_from(MandateKind), person=st.integers(1, 3))
+    def appoints(self, unit: Unit, kind: MandateKind, person: int) -> None:
+        scopes = {MandateKind.MACHINE: Scope.CIRCULARS, MandateKind.ENTRUSTED: Scope.VOTE}
+        subject = Subject(ISSUER, f"deputy {person}")
+        held = frozenset({scopes.get(kind, Scope.ALL)})
+        given = self.on_member(
+            unit,
+            lambda work, of: representatives.appoint_representative(
+                work,
+                of,
+                Actor(Subject(ISSUER, unit.chair)),
+                Appointment(kind, subject, "李敏", held, work.now),
+                ANY_VERSION,
+            ),
+        )
+        if given is not None:
+            self.mandates.append((unit.identifier, given[1].id))
+
+    @precondition(lambda self: self.mandates)
+    @rule(data=st.data())
+    def removes(self, data: st.DataObject) -> None:
+        identifier, mandate_id = data.draw(st.sampled_from(self.mandates))
+        unit = next(unit for unit in UNITS if unit.identifier == identifier)
+        self.on_member(
+            unit,
+            lambda work, of: representatives.remove_representative(
+                work, of, Actor(Subject(ISSUER, unit.chair)), mandate_id, ANY_VERSION
+            ),
+        )
+
+    @rule(span=spans)
+    def time_passes(self, span: timedelta) -> None:
+        self.run(
+            self.sql(
+                "INSERT INTO test_clock (advance) VALUES (:span)"
+                ' ON CONFLICT ("only") DO UPDATE SET advance = test_clock.advance + excluded.advance',
+                span=span,
+            )
+        )
+
+    @rule()
+    def the_timer_runs(self) -> None:
+        self.run(self.attempt(register.apply_due_endings))
+        self.run(self.attempt(members.apply_pending_particulars))
+
+    async def sql(self, statement: str, **values: Any) -> Sequence[Any]:
+        async with self.database.begin() as work:
+            return await work.rows(text(statement), **values)
+
+    @invariant()
+    def members_and_approved_units_have_no_other_application(self) -> None:
+        settled = "SELECT identifier FROM members JOIN periods ON members.id = member_id WHERE ending_id IS NULL"
+        approved = "SELECT identifier FROM applications WHERE status = 'approved'"
+        live = "SELECT count(*) FROM applications WHERE status IN ('submitted', 'returned', 'approved')"
+        assert self.run(self.sql(f"{live} AND identifier IN ({settled})")) == [(0,)]
+        assert self.run(self.sql(f"{approved} GROUP BY identifier HAVING count(*) > 1")) == []
+
+    @invariant()
+    def register_versions_have_no_gap_and_an_unbroken_chain(self) -> None:
+        newest = self.run(
+            self.sql(
+                "SELECT body FROM outgoing_events ORDER BY position OFFSET :known",
+                known=len(self.events),
+            )
+        )
+        for (body,) in newest:
+            event = Envelope.model_validate_json(body)
+            self.events.append(event)
+            self.counted[event.partitionkey] += 1
+            assert int(event.sequence) == self.counted[event.partitionkey]
+            if event.type in CHANGES:
+                self.check_change(CHANGES[event.type].model_validate(event.data))
+        kept = self.run(self.sql("SELECT version, head FROM register_head"))
+        assert [tuple(row) for row in kept] == [(len(self.changes), self.head)]
+
+    def check_change(self, change: RegisterChange) -> None:
+        """Check the version and the head of the next register change, and that it fits the current members."""
+        self.head = change.head_after(self.head)
+        self.changes.append(change)
+        assert (change.register_version, change.register_head) == (len(self.changes), self.head)
+        if isinstance(change, MemberAcceded):
+            assert change.period_id not in self.running
+            self.running[change.period_id] = change.member_id
+        elif isinstance(change, MemberEnded):
+            assert self.running.pop(change.period_id) == change.member_id
+            assert (change.ending.value == "merged") == (change.successor_member_id is not None)
+            if change.successor_member_id is not None:
+                assert change.successor_member_id in self.running.values()
+
+    @invariant()
+    def pending_mergers_have_a_member_as_successor(self) -> None:
+        pending = self.run(
+            self.sql(
+                "SELECT successor_id FROM endings WHERE kind = 'merged' AND outcome IS NULL"
+                " AND NOT EXISTS (SELECT FROM periods WHERE ending_id = endings.id)"
+            )
+        )
+        assert {successor for (successor,) in pending} <= set(self.running.values())
+
+    @invariant()
+    def published_events_match_the_open_periods(self) -> None:
+        self.register_versions_have_no_gap_and_an_unbroken_chain()  # reads the new events
+        kept = self.run(self.sql("SELECT id, member_id FROM periods WHERE ending_id IS NULL"))
+        assert dict(map(tuple, kept)) == self.running
+        assert len(set(self.running.values())) == len(self.running)
+
+    def teardown(self) -> None:
+        """Check that a roster built from all events, in reverse order, has the same members and passes the daily check."""
+        self.the_timer_runs()
+        self.register_versions_have_no_gap_and_an_unbroken_chain()  # reads the new events
+        listener = Database(self.postgres.floor(), zone=ZONE)
+        self.run(self.check_roster_of(listener))
+        self.run(listener.close())
+        self.run(self.database.close())
+        self.runner.close()
+
+    async def check_roster_of(self, listener: Database) -> None:
+        async with listener.begin() as work:
+            await enter_changes(work, self.changes[::-1])
+            assert (await watermark(work)).version == len(self.changes)
+            heard = {row.member_id for row in await work.rows(members_at(len(self.changes)))}
+        assert heard == set(self.running.values())
+        assert await self.attempt(register.publish_digest) == 1
+        (body,) = (await self.sql("SELECT body FROM outgoing_events ORDER BY position DESC"))[0]
+        digest = RegisterDigested.model_validate(Envelope.model_validate_json(body).data)
+        async with listener.begin() as work:
+            await check_roster(work, digest)
+            assert (await watermark(work)).head == self.head
+
+
+def _migrate(url: str) -> None:
+    upgrade(url, membership().migrations)
+
+
+def test_register_stays_consistent_under_random_acts(postgres: TestPostgres) -> None:
+    server = postgres
+
+    class OnThisServer(Membership):
+        postgres = server
+
+    run_state_machine_as_test(
+        OnThisServer,
+        settings=settings(
+            max_examples=4, stateful_step_count=40, deadline=None, derandomize=True, database=None
+        ),
+    )
+
+
+DECIDERS = frozenset({Subject(ISSUER, "decider")})
+
+
+def day_in(work: Work, day: int | None) -> Any:
+    return None if day is None else work.today + timedelta(days=day)
+
+
+async def merge(work: Work, member_id: str, into: str, day: int | None) -> None:
+    act = RegisteredAct("2026-118", day_in(work, day))
+    await endings.merge_members(work, member_id, into, act, ANY_VERSION)
+
+
+async def cancel(work: Work, member_id: str, case_id: str, day: int | None) -> None:
+    effective_at = work.now + timedelta(days=day or 0)
+    decision = Cancellation(
+        case_id, "cas_019f7d4067067b92b0c97126850cca89/12", effective_at, DECIDERS
+    )
+    await endings.cancel_membership(work, member_id, decision)
+
+
+async def reversed_by_two(work: Work, member_id: str) -> None:
+    if ended := (await get_member(work, member_id)).periods[-1].ended:
+        await endings.reverse_ending(work, ended.id, Reversal("2026-119", Subject(ISSUER, "first")))
+        if not (await get_member(work, member_id)).is_member:  # else one was enough
+            await endings.confirm_ending(work, ended.id, Subject(ISSUER, "second"), None)

@@ -1,0 +1,341 @@
+"""The public register: today and on past days, its movements and its hash chain."""
+
+import json
+from datetime import timedelta
+from hashlib import sha256
+from urllib.parse import urlencode
+
+from deploy.demo.caller import if_match
+from shared.contracts.base import RegisterChange
+from shared.contracts.membership import (
+    MemberAcceded,
+    MemberEnded,
+    MemberParticularsChanged,
+    RepresentativeAppointed,
+    RepresentativeRemoved,
+)
+from shared.kernel.chain import EMPTY_HEAD, next_head, roll_digest
+from shared.kernel.terms import start_of
+from tests.integration.membership.imports.test_imports import a_list
+from tests.integration.membership.office import DAY, Office, facts, particulars_of
+from tests.support.postgres import ZONE
+
+REGISTER_CHANGES: tuple[type[RegisterChange], ...] = (
+    MemberAcceded,
+    MemberEnded,
+    MemberParticularsChanged,
+    RepresentativeAppointed,
+    RepresentativeRemoved,
+)
+
+
+async def test_register_has_member_counts_by_sector_and_a_digest(office: Office) -> None:
+    sectors = (["application_service"], ["application_service", "venue_operator"])
+    units = []
+    for named in sectors:
+        unit = office.unit()
+        units.append(await office.member(unit, particulars=particulars_of(unit, sectors=named)))
+    register = await office.public.get("/v1/register")
+    assert register["members_count"] == 2
+    assert register["sector_counts"]["application_service"] == 2
+    assert register["sector_counts"]["venue_operator"] == 1
+    assert register["sector_counts"]["access_service"] == 0
+    assert register["members_digest"] == roll_digest(unit.member_id for unit in units)
+    assert register["explanation"] is None
+
+
+async def test_register_of_a_past_day_shows_the_end_of_that_day(office: Office) -> None:
+    early, late = await office.member(), office.unit()
+    first_day = await office.today()
+    await office.advance(2 * DAY)
+    late = await office.member(late)
+    await office.withdraw(early)
+    left_on = await office.today()
+    await office.advance(DAY)
+    for day, members in (
+        (first_day, [early]),
+        (left_on - DAY, [early]),
+        (left_on, [late]),
+        (await office.today(), [late]),
+    ):
+        ids = [unit.member_id for unit in members]
+        register = await office.public.get(f"/v1/register?as_of={day}")
+        assert (register["members_count"], register["as_of"]) == (len(ids), day.isoformat())
+        assert register["members_digest"] == roll_digest(ids)
+        listed = await office.public.pages(f"/v1/members?as_of={day}")
+        assert [member["id"] for member in listed] == ids
+    ceased = await office.public.pages("/v1/members?status=ceased")
+    assert [(m["id"], m["ceased_on"]) for m in ceased] == [(early.member_id, left_on.isoformat())]
+
+
+async def test_register_before_the_first_entry_is_empty_with_an_explanation(office: Office) -> None:
+    empty = await office.public.get("/v1/register")
+    assert (empty["members_count"], empty["register_version"]) == (0, 0)
+    assert empty["register_head"] == EMPTY_HEAD
+    await office.member()
+    register = await office.public.get("/v1/register?as_of=2001-12-31")
+    assert register["members_count"] == 0
+    assert register["members_digest"] == roll_digest([])
+    assert register["explanation"] == {
+        "zh": "该日尚无成员登记",
+        "en": "The register had no entry on that day",
+    }
+    assert await office.public.pages("/v1/members?as_of=2001-12-31") == []
+
+
+async def test_register_of_a_future_or_malformed_day_is_refused(office: Office) -> None:
+    await office.member()
+    today = await office.today()
+    for path in ("/v1/register", "/v1/members"):
+        problem = await office.public.get(f"{path}?as_of={today + DAY}", expect=422)
+        assert facts(problem, "latest_on") == ("day_in_the_future", today.isoformat())
+        await office.public.get(f"{path}?as_of={today}")
+        for malformed in ("0", "20261124", "2026-02-30", "2026-01-01T00:00:00Z"):
+            problem = await office.public.get(f"{path}?as_of={malformed}", expect=422)
+            assert problem["errors"][0]["parameter"] == "as_of"
+
+
+async def test_days_are_computed_in_the_organs_time_zone(office: Office) -> None:
+    """Instants are in UTC."""
+    tomorrow = await office.today() + DAY
+    await office.clock.advance_to(start_of(tomorrow, ZONE) + timedelta(minutes=30))
+    unit = await office.member()
+    assert (await office.now()).date() == tomorrow - DAY
+    shown = await office.public.get(unit.path)
+    assert shown["member_since"] == tomorrow.isoformat()
+    assert shown["created_at"].endswith("Z")
+    assert shown["created_at"].startswith((tomorrow - DAY).isoformat())
+
+
+async def test_members_can_be_searched_by_name_identifier_and_sector(office: Office) -> None:
+    percent = await office.member(office.unit("百分之100%公司"))
+    plain = await office.member(office.unit("百分之百公司"))
+
+    async def found(query: str) -> list[str]:
+        return [m["id"] for m in await office.public.pages(f"/v1/members?{query}")]
+
+    assert await found("q=百分之") == [percent.member_id, plain.member_id]
+    assert await found("q=100%25") == [percent.member_id]
+    assert await found("q=_") == []
+    assert await found(f"q={plain.identifier.lower()}") == [plain.member_id]
+    assert await found(f"q={plain.identifier[:17]}") == [plain.member_id]
+    assert await found("q=network+EXAMPLE") == [percent.member_id, plain.member_id]
+    assert await found("q=network+nothing") == []
+    assert await found("sector=venue_operator") == []
+    assert len(await found("sector=application_service")) == 2
+    for query in ("sector=Bakery", "status=all", "q=", "order=name"):
+        assert (await office.public.get(f"/v1/members?{query}", expect=422))["errors"]
+
+
+async def test_a_search_finds_what_people_mean(office: Office) -> None:
+    """Another width, other brackets, traditional characters, or only the end of the identifier."""
+    unit = await office.member(office.unit("北京澄岚（网络）科技有限公司"))
+    await office.member()
+    number = unit.identifier
+    grouped = f"{number[:6]} {number[6:12]}-{number[12:]}"
+    for typed in (
+        "澄岚网络",
+        "澄岚(网络)",
+        "澄　岚",
+        "澄嵐 網絡",
+        "北京 科技",
+        number[-5:],
+        grouped,
+    ):
+        found = await office.public.pages(f"/v1/members?{urlencode({'q': typed})}")
+        assert [one["id"] for one in found] == [unit.member_id], typed
+    for typed in ("澄岚电信", "&", "（）"):
+        assert await office.public.pages(f"/v1/members?{urlencode({'q': typed})}") == []
+
+
+async def test_members_can_be_sorted_in_both_directions_and_are_counted(office: Office) -> None:
+    """Chinese names are in the order of their pinyin: Āli, Běijīng, Shànghǎi."""
+    names = ["上海有限公司", "阿里有限公司", "北京有限公司"]
+    for name in names:
+        await office.member(office.unit(name))
+    for sort, expected in (
+        ("name", [names[1], names[2], names[0]]),
+        ("-name", [names[0], names[2], names[1]]),
+        ("-member_since", names[::-1]),
+    ):
+        first = await office.public.get(f"/v1/members?sort={sort}&limit=2")
+        assert first["total"] == 3
+        rest = await office.public.get(
+            f"/v1/members?sort={sort}&limit=2&cursor={first['next_cursor']}"
+        )
+        assert [m["legal_name_zh"] for m in first["items"] + rest["items"]] == expected
+
+
+async def test_the_register_is_a_csv_file_with_contacts_only_for_the_registrar(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    csv = {"Accept": "text/csv"}
+    for caller, sees_contacts in ((office.public, False), (office.registrar, True)):
+        answer = await caller.ask("GET", "/v1/members?limit=1", headers=csv, expect=200)
+        header, line = answer.text.splitlines()
+        assert unit.identifier in line
+        assert ("contact_email" in header, "liaison@unit.example" in line) == (
+            sees_contacts,
+            sees_contacts,
+        )
+    (listed,) = (await office.registrar.get("/v1/members"))["items"]
+    assert listed["contact"]["contact_email"] == "liaison@unit.example"
+    assert (await office.public.get("/v1/members"))["items"][0]["contact"] is None
+
+
+async def test_growth_has_the_number_of_members_after_each_change(office: Office) -> None:
+    joined_on = await office.today()
+    leaving = await office.member()
+    await office.member()
+    await office.advance(3 * DAY)
+    await office.chair(leaving).post(f"{leaving.path}/withdrawal", {})
+    assert (await office.public.get("/v1/register/growth"))["points"] == [
+        {"on": joined_on.isoformat(), "members_count": 2},
+        {"on": (await office.today()).isoformat(), "members_count": 1},
+    ]
+    latest = (await office.public.get("/v1/register/movements?latest_first=true"))["items"]
+    assert [movement["kind"] for movement in latest] == ["ceased", "joined", "joined"]
+
+
+async def test_movements_by_day_follow_the_days_and_not_the_imports(office: Office) -> None:
+    days = ["2014-08-21", "2020-01-02", "2005-06-07"]
+    for day in days:
+        await office.import_file(a_list(office.unit(), acceded_on=day))
+    for latest_first in (False, True):
+        path = f"/v1/register/movements?by_day=true&latest_first={latest_first}&limit=2"
+        first = await office.public.get(path)
+        rest = await office.public.get(f"{path}&cursor={first['next_cursor']}")
+        found = [one["effective_on"] for one in first["items"] + rest["items"]]
+        assert found == sorted(days, reverse=latest_first)
+
+
+async def test_member_list_has_pages(office: Office) -> None:
+    units = [await office.member() for _ in range(3)]
+    first = await office.public.get("/v1/members?limit=2")
+    rest = await office.public.get(f"/v1/members?limit=2&cursor={first['next_cursor']}")
+    assert [m["id"] for m in first["items"] + rest["items"]] == [u.member_id for u in units]
+    assert rest["next_cursor"] is None
+    other_list = f"/v1/members?limit=2&status=ceased&cursor={first['next_cursor']}"
+    assert (await office.public.get(other_list, expect=400))["code"] == "cursor_invalid"
+
+
+async def test_movements_show_who_joined_and_ceased_without_a_reason(office: Office) -> None:
+    withdrawn, cancelled = await office.member(), await office.member()
+    await office.withdraw(withdrawn)
+    await office.cancel(cancelled)
+    movements = await office.public.pages("/v1/register/movements")
+    assert [(m["kind"], m["member_id"]) for m in movements] == [
+        ("joined", withdrawn.member_id),
+        ("joined", cancelled.member_id),
+        ("ceased", withdrawn.member_id),
+        ("ceased", cancelled.member_id),
+    ]
+    assert movements[2].keys() == movements[0].keys()
+    later = await office.public.pages(
+        f"/v1/register/movements?after_version={movements[1]['register_version']}"
+    )
+    assert later == movements[2:]
+
+
+async def test_every_change_has_the_next_version_and_chain_head(office: Office) -> None:
+    """The test computes every chain head again from the published events."""
+    unit, other = await office.member(), await office.member()
+    chair = office.chair(unit)
+    body = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "deputy"}, "scopes": ["vote"]}
+    deputy = await chair.post(f"{unit.path}/representatives", body, expect=201)
+    await chair.post(f"{unit.path}/representatives/{deputy['id']}/removal")
+    seen = await chair.get(unit.path)
+    await chair.ask(
+        "PATCH", unit.path, {"legal_name_zh": "新名公司"}, headers=if_match(seen), expect=200
+    )
+    decided = await office.cancel(other)
+    await office.withdraw(unit)
+    await office.tell(
+        office.cases,
+        office.annulment_of(decided, "never_ceased"),
+    )
+    changes = [e.data for e in await office.announced(*REGISTER_CHANGES)]
+    assert [change["register_version"] for change in changes] == list(range(1, 11))
+    head = EMPTY_HEAD
+    for change in changes:
+        claimed = change.pop("register_head")
+        head = next_head(head, change)
+        assert head == claimed
+    register = await office.public.get("/v1/register")
+    assert (register["register_version"], register["register_head"]) == (10, head)
+    shown = {
+        m["register_version"]: m["register_head"]
+        for m in await office.public.pages("/v1/register/movements")
+    }
+    assert set(shown) == {1, 3, 7, 8, 9, 10}
+    assert shown[10] == head
+    assert len({change["salt"] for change in changes}) == 10
+
+
+async def test_the_original_of_every_change_has_the_hash_in_the_public_log(office: Office) -> None:
+    unit, other = await office.member(), await office.member()
+    await office.withdraw(other)
+    for event in await office.announced(*REGISTER_CHANGES):
+        version, member = event.data["register_version"], event.data["member_id"]
+        path = f"/v1/members/{member}/changes/{version}/original"
+        original = (await office.registrar.ask("GET", path, expect=200)).content
+        assert sha256(original).hexdigest() == event.data["register_head"]
+        assert json.loads(original[32:])["register_version"] == version
+        is_own = member == unit.member_id
+        await office.chair(unit).ask("GET", path, expect=200 if is_own else 403)
+    path = f"{unit.path}/changes/3/original"  # the other unit's
+    await office.chair(unit).ask("GET", path, expect=404)
+
+
+async def test_only_the_member_and_the_registrar_see_the_details(office: Office) -> None:
+    unit, other = await office.member(), await office.member()
+    assert (await office.public.get(unit.path))["details"] is None
+    assert (await office.chair(other).get(unit.path))["details"] is None
+    for caller in (office.chair(unit), office.registrar):
+        seen = await caller.get(unit.path)
+        assert seen["contact"]["contact_email"] == "liaison@unit.example"
+    assert (await office.chair(unit).get(unit.path))["allowed_actions"] == [
+        "change",
+        "withdrawal",
+        "representatives",
+        "certificates",
+    ]
+    assert (await office.registrar.get(unit.path))["allowed_actions"] == [
+        "change",
+        "claim-code",
+        "merger",
+        "dissolution",
+        "written-withdrawal",
+        "certificates",
+        "correction",
+    ]
+    assert (await office.public.get(unit.path))["allowed_actions"] == []
+
+
+async def test_each_unit_of_a_group_counts_as_a_member(office: Office) -> None:
+    for _ in range(2):
+        unit = office.unit()
+        group = particulars_of(unit, group="示例集团")
+        unit = await office.member(unit, particulars=group)
+        assert (await office.public.get(unit.path))["group"] == "示例集团"
+    assert (await office.public.get("/v1/register"))["members_count"] == 2
+
+
+async def test_unreachable_unit_stays_a_member(office: Office) -> None:
+    unit = await office.member()
+    seen = await office.read(unit)
+    flagged = await office.registrar.ask(
+        "PATCH", unit.path, {"unreachable": True}, headers=if_match(seen), expect=200
+    )
+    assert flagged.json()["contact"]["unreachable"] is True
+    refused = await office.chair(unit).ask(
+        "PATCH",
+        unit.path,
+        {"unreachable": False},
+        headers=if_match(flagged.json()),
+        expect=403,
+    )
+    assert refused.json()["code"] == "role_missing"
+    await office.advance(400 * DAY)
+    assert (await office.public.get("/v1/register"))["members_count"] == 1

@@ -1,0 +1,96 @@
+"""The record of acts, and the limits on callers."""
+
+import asyncio
+from dataclasses import replace
+
+import pytest
+from fastapi import APIRouter, Depends
+
+from services.membership.members.api import CurrentDesk
+from shared.http.access import Access
+from shared.http.route import WorkRoute
+from shared.http.throttling import Quota
+from shared.kernel.actor import Role, Scope
+from shared.messaging.memory import MemoryBus
+from shared.serve import refuse_advanced_clock
+from shared.service import Part, Service
+from tests.integration.membership.office import DAY, Office
+from tests.support.suite import SUITE, running
+
+router = APIRouter(
+    prefix="/v1",
+    tags=["tests"],
+    dependencies=[Depends(Access(scope=Scope.ALL))],
+    route_class=WorkRoute,
+)
+
+
+@router.post("/rare", dependencies=[Depends(Quota(per_hour=2))])
+async def do_what_is_rare(desk: CurrentDesk) -> str:
+    """An action with a quota."""
+    return desk.own_member
+
+
+async def test_every_change_is_recorded_with_its_author(office: Office) -> None:
+    """Refused requests and repeated ones are not acts."""
+    unit = await office.member()
+    await office.cease(unit, "dissolution")
+    await office.take_back(unit, "merger", expect=409)
+    secretary = office.app.as_("secretary", Role.SECRETARY)
+    listed = (await secretary.get(f"/operations/membership/acts?resource={unit.path}"))["items"]
+    (act,) = listed
+    assert (act["operation"], act["subject"]["sub"]) == ("dissolve_member", "registrar")
+    assert (act["resource"], act["roles"]) == (f"{unit.path}/dissolution", ["registrar"])
+    assert act["request_id"].startswith("req_")
+    everything = (await secretary.get("/operations/membership/acts"))["items"]
+    assert [act["operation"] for act in reversed(everything)] == [
+        "submit_application",
+        "approve_application",
+        "sign_instrument",
+        "dissolve_member",
+    ]
+
+
+async def test_a_caller_with_too_many_requests_has_to_wait(service: Service) -> None:
+    limited = replace(service, suite=SUITE.model_copy(update={"requests_per_minute": 5}))
+    async with running(limited, MemoryBus(), parts={Part.API}) as app:
+        answers = await asyncio.gather(
+            *(app.as_("li").ask("GET", "/v1/register") for _ in range(9))
+        )
+        refused = [answer for answer in answers if answer.status_code != 200]
+        assert {answer.status_code for answer in refused} == {429}
+        assert len(refused) == 4
+        assert 0 < int(refused[0].headers["retry-after"]) <= 12
+        await app.as_("zhang").get("/v1/register")
+
+
+async def test_an_office_has_the_quota_of_a_route_for_each_member(
+    office: Office, service: Service
+) -> None:
+    firm = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "firm"}, "scopes": ["all"]}
+    units = [await office.member() for _ in range(2)]
+    for unit in units:
+        await office.chair(unit).post(f"{unit.path}/representatives", firm, expect=201)
+    limited = replace(service, routers=[router])
+    async with running(limited, MemoryBus(), parts={Part.API}) as app:
+        for unit in units:
+            caller = app.as_("firm", member=unit.member_id)
+            for status in (200, 200, 429):
+                await caller.post("/v1/rare", expect=status)
+
+
+async def test_an_office_can_redeem_the_codes_of_many_members_at_once(office: Office) -> None:
+    """A code has 136 random bits, so there is no need to count guesses."""
+    guess = {"code": "AAAAAAA-AAAAAAA-AAAAAAA-AAAAAAA", "name": "王强"}
+    for _ in range(60):
+        await office.app.as_("firm").post("/v1/claims", guess, expect=404)
+
+
+async def test_production_refuses_a_database_whose_clock_was_advanced(
+    office: Office, service: Service
+) -> None:
+    production = replace(service, suite=SUITE.model_copy(update={"environment": "production"}))
+    await refuse_advanced_clock(production)
+    await office.advance(DAY)
+    with pytest.raises(ValueError, match="GONGYUE_TEST_CLOCK"):
+        await refuse_advanced_clock(production)

@@ -1,0 +1,293 @@
+"""Events of other services that membership handles: founding, rulebook and replay requests."""
+
+from collections.abc import Awaitable, Callable, Sequence
+from datetime import datetime
+
+from deploy.demo.caller import if_match
+from shared.contracts.amendments import (
+    ConventionFounded,
+    InitiatingUnit,
+    RatioValue,
+    RulebookEntry,
+    RulebookInForce,
+    SectorValue,
+    TermValue,
+)
+from shared.contracts.base import Envelope
+from shared.contracts.membership import MemberAcceded
+from shared.contracts.notifications import NotificationsReplayRequested
+from shared.db.mandates import represented
+from shared.db.retention import delete_old_rows
+from shared.db.roster import watermark
+from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
+from shared.db.work import Database
+from shared.kernel.actor import Scope, Subject
+from shared.kernel.ids import new_id
+from shared.kernel.ratio import Ratio
+from shared.kernel.rulebook import REFERENCE_RULEBOOK
+from shared.kernel.terms import Term
+from shared.messaging.handler import Reaction, Reactions
+from tests.integration.membership.office import DAY, Office, Unit
+from tests.support.eventually import eventually
+from tests.support.parts import hear
+from tests.support.suite import ISSUER
+
+ROSTER: Reactions = {event: [Reaction(enter_changes, at_once=True)] for event in ROSTER_EVENTS}
+
+
+def founded(valid_on: str, *units: Unit) -> ConventionFounded:
+    """The event that the convention became valid, with ``units`` as initiating units."""
+    return ConventionFounded.model_validate(
+        {
+            "convention_id": new_id("cnv"),
+            "valid_on": valid_on,
+            "initiating_units": [
+                InitiatingUnit(
+                    legal_name_zh=unit.name,
+                    legal_name_en=f"Unit {unit.number} Ltd.",
+                    identifier=f" {unit.identifier.lower()} ",
+                    sectors=["access_service"],
+                    legal_representative="张磊",
+                    subject_issuer=ISSUER,
+                    subject_sub=unit.chair,
+                    contact_email="a@unit.example",
+                )
+                for unit in units
+            ],
+        }
+    )
+
+
+def in_force(instant: datetime, version: int, **days: int) -> RulebookInForce:
+    """The event with the whole rulebook. ``days`` sets terms in days; ``__`` in a key stands for a dot."""
+    changed = {key.replace("__", "."): TermValue(months=0, days=n) for key, n in days.items()}
+    return RulebookInForce(
+        rulebook_id="rbk_" + "0" * 32,
+        rulebook_version=version,
+        in_force_at=instant,
+        entries=[
+            RulebookEntry(
+                key=entry.key,
+                value=changed.get(entry.key) or _event_value(entry.value),
+                article=entry.article,
+                given_by=entry.given_by,
+            )
+            for entry in REFERENCE_RULEBOOK.entries.values()
+        ],
+        sectors=[
+            SectorValue(key=sector.key, name_zh=sector.name_zh, name_en=sector.name_en)
+            for sector in REFERENCE_RULEBOOK.sectors
+        ],
+    )
+
+
+async def one_registrar_decides(office: Office, **days: int) -> None:
+    """Publish the rulebook of an association with only one officer. ``days`` sets terms, as in ``in_force``."""
+    await office.tell(office.amendments, one_is_enough(await office.now(), **days))
+
+
+def one_is_enough(at: datetime, **days: int) -> RulebookInForce:
+    """That rulebook, as version 2."""
+    event = in_force(at, 2, **days)
+    (rule,) = (entry for entry in event.entries if entry.key == "organ.four_eyes")
+    one = rule.model_copy(update={"value": rule.value.model_copy(update={"numerator": 1})})
+    entries = [one if entry is rule else entry for entry in event.entries]
+    return event.model_copy(update={"entries": entries})
+
+
+def _event_value(value: Ratio | Term) -> RatioValue | TermValue:
+    if isinstance(value, Term):
+        return TermValue(months=value.months, days=value.days)
+    return RatioValue(
+        numerator=value.numerator,
+        denominator=value.denominator,
+        inclusive=value.inclusive,
+        of=value.of,
+    )
+
+
+async def test_initiating_units_become_members_without_an_application(office: Office) -> None:
+    """Art. 26."""
+    today = await office.today()
+    units = [office.unit(), office.unit()]
+    valid_on = today - 3 * DAY
+    await office.tell(office.amendments, founded(valid_on.isoformat(), *units))
+    members = await office.public.pages("/v1/members")
+    assert [m["identifier"] for m in members] == [unit.identifier for unit in units]
+    assert {m["member_since"] for m in members} == {valid_on.isoformat()}
+    events = await office.announced(MemberAcceded)
+    assert {(e.data["basis"], e.data["application_id"]) for e in events} == {("founding", None)}
+    chair = office.app.as_(units[0].chair, member=members[0]["id"])
+    await chair.get(f"/v1/members/{members[0]['id']}/representatives")
+    then = await office.public.get(f"/v1/register?as_of={valid_on}")
+    assert then["members_count"] == 2
+
+
+async def test_repeated_founding_has_no_second_effect(office: Office) -> None:
+    """The founding leaves an existing member as it is, and retracts the open application of another unit."""
+    today = (await office.today()).isoformat()
+    member, applying = await office.member(), office.unit()
+    application = await office.apply(applying)
+    founding = founded(today, member, applying)
+    for _ in range(2):
+        (event,) = await office.tell(office.amendments, founding)
+        assert await office.status_of(event) == ("done", None)
+    assert (await office.public.get("/v1/register"))["members_count"] == 2
+    seen = await office.liaison(applying).get(f"/v1/applications/{application['id']}")
+    assert seen["closed_because"] == "superseded"
+    assert len(await office.announced(MemberAcceded)) == 2
+
+
+async def test_founding_with_an_invalid_unit_is_refused_as_a_whole(office: Office) -> None:
+    today = (await office.today()).isoformat()
+    founding = founded(today, office.unit(), office.unit())
+    wrong = founding.initiating_units[1].model_copy(update={"identifier": "91110108"})
+    broken = founding.model_copy(update={"initiating_units": [founding.initiating_units[0], wrong]})
+    (event,) = await office.tell(office.amendments, broken)
+    assert await office.status_of(event) == ("refused", "identifier_not_valid")
+    assert (await office.public.get("/v1/register"))["register_version"] == 0
+
+
+async def test_terms_come_from_the_rulebook_in_force(office: Office) -> None:
+    """An open application keeps the rulebook version under which it was submitted."""
+    before = await office.apply(office.unit())
+    unit = await office.member()
+    rulebook = in_force(
+        await office.now(), 2, application__review_term=10, withdrawal__notice_term=7
+    )
+    await office.tell(office.amendments, rulebook)
+    after = await office.apply(office.unit())
+    today = await office.today()
+    assert after["review_due_on"] == (today + 10 * DAY).isoformat()
+    assert after["review_basis"]["rulebook_version"] == 2
+    kept = await office.registrar.get(f"/v1/applications/{before['id']}")
+    assert kept["review_due_on"] == (today + 30 * DAY).isoformat()
+    assert kept["review_basis"]["rulebook_version"] == 1
+    problem = await office.withdraw(unit, today, expect=422)
+    assert problem["earliest_on"] == (today + 8 * DAY).isoformat()
+    notice = await office.withdraw(unit)
+    (announced,) = notice["details"]["announced_endings"]
+    assert announced["effective_on"] == (today + 8 * DAY).isoformat()
+
+
+async def test_rulebook_applies_only_from_the_instant_at_which_it_is_in_force(
+    office: Office,
+) -> None:
+    rulebook = in_force(await office.now() + 5 * DAY, 2, application__review_term=10)
+    await office.tell(office.amendments, rulebook)
+    assert (await office.apply(office.unit()))["review_basis"]["rulebook_version"] == 1
+    await office.advance(6 * DAY)
+    assert (await office.apply(office.unit()))["review_basis"]["rulebook_version"] == 2
+
+
+async def replayed(office: Office, **fields: object) -> list[Envelope]:
+    """Request a replay as notifications. Returns the events that notifications then receives."""
+    request = NotificationsReplayRequested.model_validate(
+        {"replay_id": new_id("rpl"), "publisher": "membership", "asker": "notifications", **fields}
+    )
+    await office.clock.settle()
+    async with office.notifications.listening():
+        office.notifications.heard.clear()
+        await office.tell(office.notifications, request)
+        await eventually(lambda: office.scalar("SELECT count(*) = 0 FROM outgoing_replays"))
+    return [event for event in office.notifications.heard if event.source == "/membership"]
+
+
+async def member_with_changes(office: Office) -> Unit:
+    """A member with register changes and other events between them. Another unit has joined and left."""
+    unit, other = await office.member(), await office.member()
+    await office.withdraw(unit, await office.today() + 9 * DAY)
+    await office.chair(unit).ask("DELETE", f"{unit.path}/withdrawal", expect=200)
+    seen = await office.read(unit)
+    await office.chair(unit).ask(
+        "PATCH", unit.path, {"legal_name_zh": "新名"}, headers=if_match(seen), expect=200
+    )
+    await office.withdraw(other)
+    return unit
+
+
+async def test_replay_returns_every_register_change_in_order(
+    office: Office, floor: Callable[[], Awaitable[Database]]
+) -> None:
+    """It works after old outbox rows were deleted. A roster built from the events matches the register."""
+    await member_with_changes(office)
+    await office.execute("UPDATE outgoing_events SET published_at = '2000-01-01'")
+    async with office.database.begin() as work:
+        assert await delete_old_rows(work) > 0
+    heard = await replayed(office, register_from=1)
+    assert [e.data["register_version"] for e in heard] == list(range(1, 7))
+    follows: dict[str, int] = {}
+    for event in heard:
+        assert event.follows is not None
+        assert int(event.follows) == follows.get(event.partitionkey, 0)
+        follows[event.partitionkey] = int(event.sequence)
+    assert max(follows.values()) > sum(e.partitionkey == heard[0].partitionkey for e in heard)
+    listener = await floor()
+    await store_and_handle(listener, heard[::-1])
+    async with listener.begin() as work:
+        reached = await watermark(work)
+    register = await office.public.get("/v1/register")
+    assert reached.version == register["register_version"]
+    assert reached.head == register["register_head"]
+
+
+async def store_and_handle(listener: Database, heard: Sequence[Envelope]) -> None:
+    """Handle the events, in the given order, in a service that keeps a roster."""
+    await hear(listener, ROSTER, heard)
+
+
+async def test_other_services_know_when_a_later_successor_starts(
+    office: Office, floor: Callable[[], Awaitable[Database]]
+) -> None:
+    unit = await office.member()
+    successor = {
+        "kind": "legal_representative",
+        "name": "王强",
+        "subject": {"sub": "successor"},
+        "scopes": ["all"],
+        "valid_from": (await office.now() + 3 * DAY).isoformat(timespec="seconds"),
+    }
+    await office.chair(unit).post(f"{unit.path}/representatives", successor, expect=201)
+    listener = await floor()
+    await store_and_handle(listener, await office.announced(*ROSTER_EVENTS))
+    for span, expected in ((0 * DAY, (True, False)), (4 * DAY, (False, True))):
+        async with listener.begin() as work:
+            work.now = await office.now() + span
+            former, later = [
+                unit.member_id in await represented(work, Subject(ISSUER, sub), Scope.VOTE)
+                for sub in (unit.chair, "successor")
+            ]
+        assert (former, later) == expected
+
+
+async def test_replay_from_a_later_version_continues_after_the_earlier_events(
+    office: Office,
+) -> None:
+    unit = await member_with_changes(office)
+    whole = await replayed(office, register_from=1)
+    (changed,) = [e for e in whole if "particulars_changed" in e.type]
+    heard = await replayed(office, register_from=int(changed.data["register_version"]))
+    assert [e.id for e in heard] == [e.id for e in whole[-2:]]
+    before = [e for e in whole if e.partitionkey == unit.member_id and e.id != changed.id]
+    assert heard[0].follows == before[-1].sequence
+
+
+async def test_replay_of_one_aggregate_starts_at_a_sequence_number(
+    office: Office,
+) -> None:
+    """It includes events that do not change the register."""
+    unit = await member_with_changes(office)
+    heard = await replayed(office, missing=unit.member_id, sequence_from=3)
+    assert [e.type.split(".", 1)[1] for e in heard] == [
+        *("member.change_declared.v1", "member.ending_announced.v1"),
+        *("member.change_declared.v1", "member.ending_retracted.v1"),
+        *("member.change_declared.v1", "member.particulars_changed.v1"),
+    ]
+    assert [(int(e.sequence), int(e.follows or 0)) for e in heard] == [
+        (n, n - 1) for n in range(3, 9)
+    ]
+
+
+async def test_replay_request_to_another_publisher_is_ignored(office: Office) -> None:
+    await office.member()
+    assert await replayed(office, publisher="cases", register_from=1) == []

@@ -1,0 +1,49 @@
+"""What a block erases, and what it leaves as it is."""
+
+import base64
+import hashlib
+
+from shared.kernel.actor import Role
+from shared.service import Service
+from tests.integration.membership.test_event_handlers import one_is_enough
+from tests.integration.notifications.conftest import Office
+from tests.support.public_log import deliver, office_with_log, publish, stranger
+
+WHY = {"reasons": "误发。"}
+
+
+async def test_the_public_log_verifies_after_a_block_and_has_its_hash(service: Service) -> None:
+    async with office_with_log(service) as office:
+        unit, wrong = await office.member(), await office.issue()
+        (notice,) = await office.inbox(unit)
+        await publish(office)
+        watching = stranger(office)
+        before = await watching.look()
+        waits = await office.act(wrong, "/blocking", WHY, expect=202)
+        await office.app.as_("registrar", Role.REGISTRAR).agree(waits)
+        await office.issue()
+        await publish(office)
+        after = await watching.look()
+        assert len(after) > len(before)
+        assert after[: len(before)] == before
+
+        (block,) = (await office.secretary.get(f"/v1/circulars/{wrong['id']}"))["blocked"]
+        name = hashlib.sha256(f"notice/{notice['id']}".encode()).hexdigest()
+        proof = await office.app.public.ask("GET", f"/v1/log/proof?name={name}", expect=200)
+        extra = proof.text.splitlines()[1].removeprefix("extra ")
+        assert base64.b64decode(extra).decode() == f"{name} {block['sha256']}"
+
+
+async def test_where_one_officer_is_enough_a_whole_correction_is_blocked_at_once(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    await deliver(office, one_is_enough(office.register.now))
+    wrong = await office.issue(body={"zh": "工资表"})
+    draft = await office.act(wrong, "/correction", {"mistake": "工资表有误。"}, expect=201)
+    right = await office.act(draft, "/issue")
+    await office.act(right, "/blocking", WHY, expect=200)
+    for circular in (wrong, right):
+        seen = await office.as_member(unit).get(f"/v1/circulars/{circular['id']}")
+        assert len(seen["blocked"]) == 1
+        assert "工资表" not in str(seen)

@@ -1,0 +1,78 @@
+"""Circulars have files, which everyone who can read the circular can download."""
+
+from typing import Any
+
+from deploy.demo.caller import if_match, path_of
+from services.notifications.circulars.domain.circular import MOST_DOCUMENTS
+from tests.integration.notifications.conftest import Office, to_members
+from tests.support.suite import code_of
+
+PDF = b"%PDF-1.7 " + bytes(600_000)
+
+
+async def attach(office: Office, circular: dict[str, Any], title: str, content: bytes) -> Any:
+    """Add a file to a circular. Returns the response."""
+    return await office.secretary.ask(
+        "POST",
+        f"{path_of(circular)}/documents?title={title}",
+        content=content,
+        headers={"Content-Type": "application/pdf"},
+    )
+
+
+async def issue(office: Office, circular: dict[str, Any]) -> dict[str, Any]:
+    """Issue a draft."""
+    issued: dict[str, Any] = await office.secretary.post(
+        f"{path_of(circular)}/issue", headers=if_match(circular)
+    )
+    return issued
+
+
+async def test_readers_download_the_files_that_the_notice_names(office: Office) -> None:
+    reader, other = await office.member(), await office.member()
+    draft = await office.draft(audience=to_members(reader))
+    made = (await attach(office, draft, "自查表 2026.pdf", PDF)).json()
+    extra = (await attach(office, draft, "wrong.pdf", b"x")).json()
+    documents = f"{path_of(draft)}/documents"
+    await office.secretary.ask("DELETE", f"{documents}/{extra['id']}", expect=204)
+    preview = await office.secretary.get(f"{path_of(draft)}/preview")
+    assert preview["body"]["zh"].endswith("附件：自查表 2026.pdf")
+    await issue(office, draft)
+    (notice,) = await office.inbox(reader)
+    shown = await office.as_member(reader).get(f"/v1/inbox/{notice['id']}")
+    assert shown["body"] == preview["body"]
+    (listed,) = (await office.as_member(reader).get(documents))["items"]
+    assert (listed["title"], listed["size"]) == ("自查表 2026.pdf", len(PDF))
+    file = await office.as_member(reader).ask("GET", f"{documents}/{made['id']}", expect=200)
+    assert file.content == PDF
+    for path in (documents, f"{documents}/{made['id']}"):
+        assert (await office.as_member(other).ask("GET", path)).status_code == 404
+
+
+async def test_the_files_of_an_issued_circular_never_change_but_a_correction_has_its_own(
+    office: Office,
+) -> None:
+    await office.member()
+    draft = await office.draft()
+    made = (await attach(office, draft, "rules.pdf", PDF)).json()
+    issued = await issue(office, draft)
+    documents = f"{path_of(draft)}/documents"
+    assert code_of(await attach(office, draft, "late.pdf", b"x")) == (409, "not_allowed_now")
+    refused = await office.secretary.ask("DELETE", f"{documents}/{made['id']}")
+    assert code_of(refused) == (409, "not_allowed_now")
+    correction = await office.secretary.post(
+        f"{path_of(issued)}/correction", headers=if_match(issued), expect=201
+    )
+    own = f"{path_of(correction)}/documents"
+    (copied,) = (await office.secretary.get(own))["items"]
+    file = await office.secretary.ask("GET", f"{own}/{copied['id']}", expect=200)
+    assert file.content == PDF
+    await office.secretary.ask("DELETE", f"{own}/{copied['id']}", expect=204)
+    assert len((await office.secretary.get(documents))["items"]) == 1
+
+
+async def test_a_circular_has_a_limited_number_of_files(office: Office) -> None:
+    draft = await office.draft()
+    for number in range(MOST_DOCUMENTS):
+        assert (await attach(office, draft, f"{number}.pdf", b"x")).status_code == 201
+    assert code_of(await attach(office, draft, "more.pdf", b"x")) == (409, "too_many_documents")

@@ -1,0 +1,176 @@
+"""Issuing circulars: numbers without gaps, and addressees fixed at the time of issue."""
+
+import asyncio
+from typing import Any
+
+import pytest
+from sqlalchemy import text
+
+from deploy.demo.caller import if_match, path_of
+from services.notifications.circulars.usecases.circulars import issue_circular
+from services.notifications.notices.domain.numbering import CIRCULARS
+from services.notifications.notices.store.notices import lock_number
+from shared.db.roster_changes import enter_changes
+from shared.kernel.actor import Actor, Role, Subject
+from shared.kernel.versions import ANY_VERSION
+from tests.integration.notifications.conftest import Office, to_members
+from tests.support.register import tampered
+from tests.support.suite import ISSUER, code_of
+
+SECRETARY = Actor(Subject(ISSUER, "secretary"), frozenset({Role.SECRETARY}))
+UNKNOWN_UNIT = "mem_" + "0" * 32
+
+
+def sequence_of(number: str) -> int:
+    return int(number.rpartition("-")[2])
+
+
+async def test_the_numbers_of_a_year_have_no_gaps(office: Office) -> None:
+    await office.member()
+    numbers = [(await office.issue())["number"] for _ in range(3)]
+    year = office.register.now.year
+    assert [sequence_of(number) for number in numbers] == [1, 2, 3]
+    assert all(number.startswith("C-") for number in numbers)
+    assert int(numbers[0].split("-")[1]) in (year, year + 1)
+
+
+async def test_twenty_concurrent_issues_leave_no_gap(office: Office) -> None:
+    await office.member()
+    drafts = [await office.draft() for _ in range(20)]
+    issued = await asyncio.gather(*(office.act(draft, "/issue") for draft in drafts))
+    assert sorted(sequence_of(circular["number"]) for circular in issued) == list(range(1, 21))
+    in_order = sorted(issued, key=lambda circular: str(circular["issued_at"]))
+    assert [sequence_of(circular["number"]) for circular in in_order] == list(range(1, 21))
+
+
+async def test_a_rolled_back_issue_leaves_no_gap(office: Office) -> None:
+    unit = await office.member()
+    lost, kept = await office.draft(), await office.draft()
+    with pytest.raises(ZeroDivisionError):
+        await _issue_and_roll_back(office, lost)
+    assert sequence_of((await office.act(kept, "/issue"))["number"]) == 1
+    assert len(await office.inbox(unit)) == 1
+    assert (await office.secretary.get(path_of(lost)))["status"] == "draft"
+
+
+async def _issue_and_roll_back(office: Office, draft: dict[str, Any]) -> None:
+    async with office.database.begin() as work:
+        circular = await issue_circular(work, draft["id"], SECRETARY, ANY_VERSION)
+        assert circular.number is not None
+        raise ZeroDivisionError
+
+
+async def test_concurrent_requests_issue_a_draft_once(office: Office) -> None:
+    unit = await office.member()
+    draft = await office.draft()
+    answers = await asyncio.gather(
+        *(
+            office.secretary.ask("POST", f"{path_of(draft)}/issue", headers=if_match(draft))
+            for _ in range(5)
+        )
+    )
+    assert sorted(answer.status_code for answer in answers) == [200, 412, 412, 412, 412]
+    assert len(await office.inbox(unit)) == 1
+    assert await office.scalar("SELECT last FROM numbers") == 1
+
+
+async def test_repeating_an_idempotency_key_issues_once(office: Office) -> None:
+    unit = await office.member()
+    draft = await office.draft()
+    headers = {**if_match(draft), "Idempotency-Key": "issue-1"}
+    path = f"{path_of(draft)}/issue"
+    first = await office.secretary.ask("POST", path, headers=headers, expect=200)
+    second = await office.secretary.ask("POST", path, headers=headers, expect=200)
+    assert second.headers["Idempotency-Replayed"] == "true"
+    assert second.json() == first.json()
+    assert len(await office.inbox(unit)) == 1
+
+
+async def test_issuing_is_refused_while_the_roster_is_empty(office: Office) -> None:
+    draft = await office.draft()
+    answer = await office.secretary.ask("POST", f"{path_of(draft)}/issue", headers=if_match(draft))
+    assert code_of(answer) == (409, "roster_not_ready")
+    assert await office.secretary.get(path_of(draft)) == draft
+    assert await office.scalar("SELECT count(*) FROM notices") == 0
+
+
+async def test_issuing_is_refused_while_the_roster_is_rebuilt(office: Office) -> None:
+    """An incomplete roster would leave out members, and an issued circular cannot be recalled."""
+    first, second = await office.member(), await office.member()
+    await office.issue()
+    draft = await office.draft()
+    office.register.accede()
+    async with office.database.begin() as work:
+        await enter_changes(work, [tampered(office.register.changes[-1])])
+        await enter_changes(work, office.register.changes[:2])
+    path = f"{path_of(draft)}/issue"
+    refused = await office.secretary.ask("POST", path, headers=if_match(draft))
+    assert code_of(refused) == (409, "roster_not_ready")
+    async with office.database.begin() as work:
+        await enter_changes(work, office.register.changes)
+    issued = await office.act(draft, "/issue")
+    for unit in (first, second):
+        assert (await office.inbox(unit))[0]["number"] == issued["number"]
+
+
+async def test_issuing_to_units_that_are_not_members_is_refused(office: Office) -> None:
+    """The refusal names their positions in the request and does not repeat their ids."""
+    stays, leaves = await office.member(), await office.member()
+    draft = await office.draft(audience=to_members(UNKNOWN_UNIT, stays, leaves))
+    await office.end(leaves)
+    answer = await office.secretary.ask("POST", f"{path_of(draft)}/issue", headers=if_match(draft))
+    assert code_of(answer) == (409, "named_units_not_members")
+    assert [error["pointer"] for error in answer.json()["errors"]] == [
+        "/audience/members/0",
+        "/audience/members/2",
+    ]
+    assert UNKNOWN_UNIT not in answer.text
+    assert sequence_of((await office.issue())["number"]) == 1, "a refused issue leaves no gap"
+
+
+async def test_the_cost_of_issuing_does_not_depend_on_the_number_of_members(office: Office) -> None:
+    """All members share one notice row."""
+    for _ in range(3):
+        office.register.accede()
+    await office.tell()
+    few = await _cost_of_issue(office)
+    for _ in range(297):
+        office.register.accede()
+    await office.tell()
+    assert await _cost_of_issue(office) == few
+    assert few["rows"] == {
+        "notices": 1,
+        "notice_addressees": 0,
+        "notice_readings": 0,
+    }
+
+
+async def _cost_of_issue(office: Office) -> dict[str, Any]:
+    draft = await office.draft()
+    statements: list[Any] = []
+    before = await _rows(office)
+    async with office.database.begin() as work:
+        with work._driver.query_logger(statements.append):
+            await issue_circular(work, draft["id"], SECRETARY, ANY_VERSION)
+            await asyncio.sleep(0)  # the driver logs a statement in the next turn of the event loop
+    after = await _rows(office)
+    # On a new connection, the driver first asks for the types of columns.
+    ours = [
+        s for s in statements if not {"typeinfo_tree(", "set_config('jit',"} & {*s.query.split()}
+    ]
+    return {
+        "statements": len(ours),
+        "rows": {table: after[table] - before[table] for table in before},
+    }
+
+
+async def _rows(office: Office) -> dict[str, int]:
+    tables = ("notices", "notice_addressees", "notice_readings")
+    return {table: await office.scalar(f"SELECT count(*) FROM {table}") for table in tables}
+
+
+async def test_numbering_restarts_every_year(office: Office) -> None:
+    async with office.database.begin() as work:
+        last_year = work.today.year - 1
+        await work.run(text("INSERT INTO numbers VALUES ('C', :year, 77)"), year=last_year)
+        assert (await lock_number(work, CIRCULARS)).next().sequence == 1

@@ -1,0 +1,201 @@
+"""The timer that issues scheduled circulars."""
+
+import asyncio
+import json
+from datetime import datetime, timedelta
+from typing import Any
+
+from sqlalchemy import text
+
+from deploy.demo.caller import path_of
+from services.notifications.circulars.usecases.circulars import issue_due_circular
+from shared.contracts.notifications import CircularNotSentToAll
+from shared.db.roster_changes import enter_changes, start_over
+from shared.kernel.ids import new_id
+from tests.integration.notifications.conftest import Office, to_members
+
+TIMER = "issue_due_circulars"
+
+
+async def _schedule(office: Office, after: timedelta, **changes: Any) -> dict[str, Any]:
+    async with office.database.begin() as work:
+        issue_at = work.now + after
+    draft = await office.draft(**changes)
+    scheduled: dict[str, Any] = await office.act(
+        draft, "/scheduling", {"issue_at": issue_at.isoformat()}
+    )
+    return scheduled
+
+
+async def _reload(office: Office, circular: dict[str, Any]) -> dict[str, Any]:
+    read: dict[str, Any] = await office.secretary.get(path_of(circular))
+    return read
+
+
+async def test_a_scheduled_circular_is_issued_when_it_is_due(office: Office) -> None:
+    unit = await office.member()
+    scheduled = await _schedule(office, timedelta(hours=2))
+    assert await office.run_timer(TIMER) == 0
+    await office.advance(timedelta(hours=3))
+    assert await office.run_timer(TIMER) == 1
+    issued = await _reload(office, scheduled)
+    assert (issued["status"], issued["issue_at"], issued["ordered_by"]) == (
+        "issued",
+        None,
+        "secretary",
+    )
+    assert await office.numbers_in(unit) == [issued["number"]]
+    assert await office.run_timer(TIMER) == 0
+
+
+async def test_a_scheduled_circular_reaches_the_members_at_issue(office: Office) -> None:
+    leaves = await office.member()
+    await _schedule(office, timedelta(hours=2))
+    await office.end(leaves)
+    joins = await office.member()
+    await office.advance(timedelta(hours=3))
+    await office.run_timer(TIMER)
+    assert len(await office.inbox(joins)) == 1
+    assert await office.inbox(leaves) == []
+
+
+async def test_due_circulars_are_numbered_in_the_order_of_their_scheduled_times(
+    office: Office,
+) -> None:
+    await office.member()
+    later = await _schedule(office, timedelta(hours=2))
+    sooner = await _schedule(office, timedelta(hours=1))
+    await office.advance(timedelta(hours=3))
+    assert await office.run_timer(TIMER) == 2
+    numbers = [(await _reload(office, circular))["number"] for circular in (sooner, later)]
+    assert numbers == sorted(numbers)
+
+
+async def test_five_concurrent_timers_issue_each_due_circular_once(office: Office) -> None:
+    unit = await office.member()
+    for _ in range(5):
+        await _schedule(office, timedelta(hours=1))
+    await office.advance(timedelta(hours=2))
+    done = await asyncio.gather(*(office.run_timer(TIMER) for _ in range(5)))
+    assert sum(done) + await office.run_timer(TIMER) == 5
+    numbers = [int(number.rpartition("-")[2]) for number in await office.numbers_in(unit)]
+    assert sorted(numbers) == [1, 2, 3, 4, 5]
+
+
+async def test_circulars_locked_by_another_process_are_skipped(office: Office) -> None:
+    await office.member()
+    await _schedule(office, timedelta(hours=1))
+    await _schedule(office, timedelta(hours=1))
+    await office.advance(timedelta(hours=2))
+    async with office.database.begin() as first, office.database.begin() as second:
+        assert await first.row(
+            text("SELECT id FROM circulars WHERE status = 'scheduled' LIMIT 1 FOR UPDATE")
+        )
+        assert await issue_due_circular(second) == 1
+        assert await issue_due_circular(second) == 0
+
+
+async def test_a_scheduled_circular_goes_to_those_who_are_left(office: Office) -> None:
+    """The secretary is told who did not get it."""
+    stays, leaves = await office.member(), await office.member()
+    await _schedule(office, timedelta(hours=1), audience=to_members(stays, leaves))
+    await office.end(leaves)
+    await office.advance(timedelta(hours=2))
+    assert await office.run_timer(TIMER) == 1
+    assert len(await office.inbox(stays)) == 1
+    assert await office.inbox(leaves) == []
+    body = await office.scalar(
+        "SELECT body FROM outgoing_events WHERE type = :type", type=CircularNotSentToAll.type
+    )
+    units = json.loads(body)["data"]["units"]
+    assert [unit["member_id"] for unit in units] == [leaves]
+
+
+async def test_a_wrong_id_among_the_addressees_stops_no_scheduled_circular(office: Office) -> None:
+    """The secretary is told of it like of a unit that has left."""
+    unit, unknown = await office.member(), new_id("mem")
+    await _schedule(office, timedelta(hours=1), audience=to_members(unknown, unit))
+    await _schedule(office, timedelta(hours=1))
+    await office.advance(timedelta(hours=2))
+    assert await office.run_timer(TIMER) == 2
+    assert len(await office.inbox(unit)) == 2
+    body = await office.scalar(
+        "SELECT body FROM outgoing_events WHERE type = :type", type=CircularNotSentToAll.type
+    )
+    assert json.loads(body)["data"]["units"][0]["legal_name_zh"] == unknown
+
+
+async def test_a_scheduled_circular_that_is_refused_keeps_all_its_addressees(
+    office: Office,
+) -> None:
+    """The service was down until after the last day for acknowledgements, and a unit has left."""
+    stays, leaves = await office.member(), await office.member()
+    async with office.database.begin() as work:
+        last_day = work.today + timedelta(days=3)
+    scheduled = await _schedule(
+        office,
+        timedelta(hours=1),
+        audience=to_members(stays, leaves),
+        acknowledge_by=last_day.isoformat(),
+    )
+    await office.end(leaves)
+    await office.advance(timedelta(days=5))
+    assert await office.run_timer(TIMER) == 1
+    draft = await _reload(office, scheduled)
+    assert (draft["status"], draft["scheduling_refused"]) == ("draft", "acknowledge_by_too_early")
+    assert draft["audience"]["members"] == [stays, leaves]
+
+
+async def test_a_scheduled_circular_to_units_that_left_becomes_a_draft_again(
+    office: Office,
+) -> None:
+    stays, leaves = await office.member(), await office.member()
+    scheduled = await _schedule(office, timedelta(hours=1), audience=to_members(leaves))
+    await office.end(leaves)
+    await office.advance(timedelta(hours=2))
+    assert await office.run_timer(TIMER) == 1
+    draft = await _reload(office, scheduled)
+    assert (draft["status"], draft["scheduling_refused"]) == ("draft", "named_units_not_members")
+    assert await office.inbox(stays) == []
+    assert (await office.issue())["number"].endswith("-001"), "the refusal left no gap"
+
+
+async def test_due_circulars_wait_while_the_roster_is_empty(office: Office) -> None:
+    scheduled = await _schedule(office, timedelta(hours=1))
+    await office.advance(timedelta(hours=2))
+    assert await office.run_timer(TIMER) == 0
+    assert (await _reload(office, scheduled))["status"] == "scheduled"
+    unit = await office.member()
+    assert await office.run_timer(TIMER) == 1
+    assert len(await office.inbox(unit)) == 1
+
+
+async def test_circulars_and_reminders_wait_for_a_rebuilt_roster_while_members_read(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    first = await office.issue(acknowledgement_required=True)
+    scheduled = await _schedule(office, timedelta(hours=1))
+    async with office.database.begin() as work:
+        await start_over(work)
+    await office.advance(timedelta(days=60))
+    assert await office.run_timer(TIMER) == 0
+    assert await office.run_timer("remind_to_acknowledge") == 0
+    assert await office.numbers_in(unit) == [first["number"]]
+    async with office.database.begin() as work:
+        await enter_changes(work, office.register.changes)
+    assert await office.run_timer(TIMER) == 1
+    assert await office.run_timer("remind_to_acknowledge") == 1
+    assert (await _reload(office, scheduled))["status"] == "issued"
+    assert await office.scalar("SELECT sum(last) FROM numbers") == 2, "a number was lost"
+
+
+async def test_the_timer_reports_when_it_is_next_due(office: Office) -> None:
+    (timer,) = (t for t in office.service.timers if t.name == TIMER)
+    assert timer.next_due is not None
+    async with office.database.begin() as work:
+        assert await timer.next_due(work) is None
+    await _schedule(office, timedelta(hours=5))
+    sooner = await _schedule(office, timedelta(hours=2))
+    async with office.database.begin() as work:
+        assert await timer.next_due(work) == datetime.fromisoformat(sooner["issue_at"])

@@ -1,0 +1,42 @@
+"""Targets, lookups and requests for the outbound tests."""
+
+from collections.abc import Mapping, Sequence
+from ipaddress import ip_network
+
+from services.notifications.delivery.outbound.resolver import Lookup
+from services.notifications.delivery.outbound.sender import Sender
+from services.notifications.endpoints.domain.target import Target, TargetRules, parse_target
+from services.notifications.notices.domain.attempt import Answer
+
+LOOPBACK = [ip_network("127.0.0.0/8")]
+EVERYTHING = [ip_network("0.0.0.0/0"), ip_network("::/0")]
+
+PRODUCTION = TargetRules(own_hosts=frozenset({"gongyue.example.cn"}))
+ANYTHING = TargetRules(ports=frozenset(), plain_http=True, ip_literals=True)
+"""The loosest rules: with them, only the resolver can forbid a target."""
+
+HEADERS = [("webhook-id", "msg_1"), ("webhook-timestamp", "1674087231")]
+BODY = b'{"type":"notifications.circular.issued.v1"}'
+
+
+def names(known: Mapping[str, Sequence[str]], otherwise: Sequence[str] = ()) -> Lookup:
+    """A lookup that returns the addresses in ``known``, and ``otherwise`` for all other names."""
+
+    async def lookup(host: str) -> Sequence[str]:
+        return known.get(host, otherwise)
+
+    return lookup
+
+
+def target(url: str, rules: TargetRules = ANYTHING) -> Target:
+    """Parse ``url`` as a target."""
+    return parse_target(url, rules)
+
+
+async def post(sender: Sender, url: str, rules: TargetRules = ANYTHING) -> Answer:
+    """Send one request on a new connection."""
+    connection = sender.connection(target(url, rules))
+    try:
+        return await connection.post(HEADERS, BODY)
+    finally:
+        connection.close()

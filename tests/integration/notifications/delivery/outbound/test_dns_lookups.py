@@ -1,0 +1,178 @@
+"""Slow name servers do not delay other lookups, and a lack of local resources is not the receiver's failure."""
+
+import asyncio
+import errno
+import socket
+import threading
+from collections.abc import Sequence
+
+import pytest
+
+from services.notifications.delivery.outbound.resolver import PLACES, LastLookup, NoAnswer, Resolver
+from services.notifications.delivery.outbound.sender import Sender
+from services.notifications.notices.domain.attempt import Answer, AttemptOutcome
+from tests.integration.notifications.delivery.outbound.conftest import PUBLIC, Dials
+from tests.integration.notifications.delivery.outbound.targets import post
+
+INTERRUPTED, UNRESOLVED = AttemptOutcome.INTERRUPTED, AttemptOutcome.UNRESOLVED
+ONLY_ONE = {LastLookup.NEW: 1, LastLookup.LATE: 0, LastLookup.PROMPT: 1}
+"""One place for new names, which a late lookup keeps."""
+
+
+class NameServers:
+    """Name servers that answer at once, except for names that start with "dead": these wait for ``answer``.
+
+    ``busy`` is set as soon as dead names occupy all places for new names.
+    """
+
+    def __init__(self) -> None:
+        self.asked: list[str] = []
+        self.answer = asyncio.Event()
+        self.busy = asyncio.Event()
+        self._dead = 0
+
+    async def __call__(self, host: str) -> Sequence[str]:
+        self.asked.append(host)
+        if host.startswith("dead"):
+            self._dead += 1
+            if self._dead == PLACES[LastLookup.NEW]:
+                self.busy.set()
+            await self.answer.wait()
+        return [PUBLIC]
+
+
+async def outcomes(resolver: Resolver, hosts: Sequence[str]) -> list[AttemptOutcome | None]:
+    """Look up all these hosts at once. Returns the outcome of each failure, and None for each success."""
+    ends = await asyncio.gather(*map(resolver.addresses, hosts), return_exceptions=True)
+    return [end.outcome if isinstance(end, NoAnswer) else None for end in ends]
+
+
+def many(kind: str, number: int) -> list[str]:
+    """``number`` host names that start with ``kind``."""
+    return [f"{kind}{n}.example.com" for n in range(number)]
+
+
+async def test_a_slow_lookup_delays_no_other_and_is_not_repeated() -> None:
+    servers = NameServers()
+    resolver = Resolver(lookup=servers, limit_seconds=0.05)
+    for _ in range(3):
+        assert await outcomes(resolver, ["dead.example.com", "quick.example.com"]) == [
+            UNRESOLVED,
+            None,
+        ]
+    assert servers.asked == ["dead.example.com", "quick.example.com"]
+    servers.answer.set()
+    assert await outcomes(resolver, ["dead.example.com"]) == [None]
+    assert len(servers.asked) == 2
+
+
+async def test_a_name_is_unresolved_at_once_while_its_late_lookup_continues() -> None:
+    resolver = Resolver(lookup=NameServers(), limit_seconds=0.5)
+    await outcomes(resolver, ["dead.example.com"])
+    async with asyncio.timeout(0.4):
+        assert await outcomes(resolver, ["dead.example.com"] * 100) == [UNRESOLVED] * 100
+
+
+async def test_two_hundred_dead_names_do_not_delay_names_that_answered_before() -> None:
+    servers = NameServers()
+    resolver = Resolver(lookup=servers, limit_seconds=60, kept_seconds=0)
+    known = many("known", 100)
+    assert await outcomes(resolver, known) == [None] * 100
+    dead = asyncio.ensure_future(outcomes(resolver, many("dead", 200)))
+    await servers.busy.wait()
+    assert await outcomes(resolver, known) == [None] * 100
+    assert not dead.done()
+    servers.answer.set()
+    assert await dead == [None] * 200
+
+
+async def test_new_names_resolve_after_the_dead_names_reach_the_time_limit() -> None:
+    """Until then their lookups get no place and are interrupted, which does not count as a failure."""
+    servers = NameServers()
+    places = {LastLookup.NEW: 4, LastLookup.LATE: 100, LastLookup.PROMPT: 4}
+    resolver = Resolver(lookup=servers, limit_seconds=0.05, places=places)
+    ends = await outcomes(resolver, [*many("dead", 20), *many("new", 5)])
+    assert set(ends) == {UNRESOLVED, INTERRUPTED}
+    while INTERRUPTED in (await outcomes(resolver, many("new", 5))):
+        pass
+    assert await outcomes(resolver, many("new", 5)) == [None] * 5
+
+
+async def test_names_with_a_late_lookup_have_their_own_places() -> None:
+    servers = NameServers()
+    places = {LastLookup.NEW: 2, LastLookup.LATE: 1, LastLookup.PROMPT: 1}
+    resolver = Resolver(lookup=servers, limit_seconds=0.05, kept_seconds=0, places=places)
+
+    async def failing(host: str) -> Sequence[str]:
+        servers.asked.append(host)
+        await servers.answer.wait()
+        raise socket.gaierror(socket.EAI_AGAIN, "Temporary failure in name resolution")
+
+    resolver._lookup = failing
+    dead = many("dead", 2)
+    assert await outcomes(resolver, dead) == [UNRESOLVED] * 2
+    servers.answer.set()
+    while UNRESOLVED in (await outcomes(resolver, dead)) and len(servers.asked) < 4:
+        pass
+    servers.answer.clear()
+    resolver._lookup = servers
+    assert sorted(await outcomes(resolver, dead), key=str) == [INTERRUPTED, UNRESOLVED]
+    assert await outcomes(resolver, ["new.example.com"]) == [None]
+    servers.answer.set()
+    while await outcomes(resolver, dead) != [None, None]:
+        pass
+
+
+async def test_a_lookup_that_waits_for_a_place_is_interrupted_but_stays_queued() -> None:
+    servers = NameServers()
+    resolver = Resolver(lookup=servers, limit_seconds=0.2, places=ONLY_ONE)
+    hosts = ["dead0.example.com", "new0.example.com", "new1.example.com"]
+    assert await outcomes(resolver, hosts) == [UNRESOLVED, INTERRUPTED, INTERRUPTED]
+    assert servers.asked == hosts[:1]
+    waiting = asyncio.ensure_future(outcomes(resolver, hosts[1:]))
+    await asyncio.sleep(0)
+    servers.answer.set()
+    assert await waiting == [None, None]
+
+
+async def test_system_lookups_use_no_more_threads_than_places(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    asked: list[str] = []
+    stuck = threading.Event()
+
+    def getaddrinfo(host: str, *_: object, **__: object) -> list[tuple[object, ...]]:
+        asked.append(host)
+        stuck.wait(timeout=60)
+        return [(socket.AF_INET, socket.SOCK_STREAM, 6, "", (PUBLIC, 0))]
+
+    monkeypatch.setattr(socket, "getaddrinfo", getaddrinfo)
+    resolver = Resolver(limit_seconds=0.1, places={**ONLY_ONE, LastLookup.NEW: 3})
+    hosts = many("a", 9)
+    assert await outcomes(resolver, hosts) == [UNRESOLVED] * 3 + [INTERRUPTED] * 6
+    assert asked == hosts[:3]
+    assert await asyncio.to_thread(str, "others work on") == "others work on"
+    stuck.set()
+    while await outcomes(resolver, hosts) != [None] * 9:
+        pass
+    assert sorted(asked) == hosts
+
+
+@pytest.mark.parametrize(
+    "fault",
+    [
+        RuntimeError("can't start new thread"),
+        MemoryError(),
+        OSError(errno.EMFILE, "Too many open files"),
+    ],
+    ids=lambda fault: type(fault).__name__,
+)
+async def test_a_lookup_without_local_resources_is_interrupted(
+    fault: Exception, dials: Dials
+) -> None:
+    async def failing(_: str) -> Sequence[str]:
+        raise fault
+
+    sender = Sender(Resolver(lookup=failing), overload_delay_seconds=0)
+    assert await post(sender, "https://a.example.com/") == Answer(INTERRUPTED)
+    assert dials.addresses == []

@@ -1,0 +1,67 @@
+"""A lack of file descriptors on this machine does not count as a failure of the receiver."""
+
+import os
+import resource
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+import pytest
+
+from services.notifications.delivery.outbound.descriptors import (
+    RESERVED_DESCRIPTORS,
+    affordable,
+    raised_limit,
+)
+from services.notifications.delivery.outbound.resolver import Resolver
+from services.notifications.delivery.outbound.sender import Sender
+from services.notifications.notices.domain.attempt import Answer, AttemptOutcome
+from tests.integration.notifications.delivery.outbound.targets import LOOPBACK, post
+from tests.support.hostile_receivers import running_receivers
+
+
+@contextmanager
+def limited(soft: int) -> Iterator[None]:
+    """Allow only descriptors below ``soft``."""
+    before, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard))
+    try:
+        yield
+    finally:
+        resource.setrlimit(resource.RLIMIT_NOFILE, (before, hard))
+
+
+def next_descriptor() -> int:
+    """The number of the next descriptor to be opened."""
+    number = os.dup(0)
+    os.close(number)
+    return number
+
+
+async def test_an_attempt_without_a_free_descriptor_is_interrupted() -> None:
+    """An interrupted attempt does not count as a failure of the delivery."""
+    async with running_receivers() as zoo:
+        sender = Sender(Resolver(allowed=LOOPBACK), overload_delay_seconds=0)
+        with limited(next_descriptor()):
+            answer = await post(sender, zoo.url("ok"))
+        assert answer == Answer(AttemptOutcome.INTERRUPTED)
+        assert zoo.connections == 0
+        assert (await post(sender, zoo.url("ok"))).outcome is AttemptOutcome.DELIVERED
+
+
+def test_the_descriptor_limit_is_raised_to_the_hard_limit() -> None:
+    hard = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    with limited(200):
+        assert raised_limit() == hard
+        assert resource.getrlimit(resource.RLIMIT_NOFILE) == (hard, hard)
+
+
+@pytest.mark.parametrize(
+    ("limit", "places"),
+    [(1_000_000, (200, 2_000)), (1_024, (192, 576)), (512, (64, 192)), (256, (1, 1)), (64, (1, 1))],
+)
+def test_places_are_limited_by_the_available_descriptors(
+    limit: int, places: tuple[int, int]
+) -> None:
+    """The fast lane keeps a share, so that slow receivers cannot take all descriptors."""
+    assert affordable(200, 2_000, limit) == places
+    assert sum(places) <= max(2, limit - RESERVED_DESCRIPTORS)

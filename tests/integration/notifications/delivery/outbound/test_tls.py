@@ -1,0 +1,145 @@
+"""Webhooks over TLS: the sender checks the host name, the certificate and the protocol version."""
+
+import asyncio
+import ssl
+import warnings
+from datetime import UTC, datetime
+from pathlib import Path
+
+import pytest
+
+from services.notifications.delivery.outbound.resolver import Resolver
+from services.notifications.delivery.outbound.sender import Sender, strict_tls
+from services.notifications.notices.domain.attempt import Answer, AttemptOutcome
+from tests.integration.notifications.delivery.outbound.targets import (
+    BODY,
+    HEADERS,
+    LOOPBACK,
+    names,
+    post,
+    target,
+)
+from tests.support.certificates import Authority, authority
+from tests.support.hostile_receivers import Zoo, running_receivers
+
+HOST = "hooks.example.com"
+TLS_FAILED = Answer(AttemptOutcome.TLS_FAILED)
+
+
+@pytest.fixture
+def trusted(tmp_path: Path) -> Authority:
+    return authority(tmp_path, datetime.fromtimestamp(tmp_path.stat().st_mtime, UTC))
+
+
+def sender(trusted: Authority) -> Sender:
+    """A sender that resolves every name to this machine."""
+    resolver = Resolver(allowed=LOOPBACK, lookup=names({}, otherwise=["127.0.0.1"]))
+    return Sender(resolver, tls=trusted.trusting(), deadline_seconds=5)
+
+
+async def post_to(zoo: Zoo, trusted: Authority) -> Answer:
+    """Send one request over TLS to the receiver that answers 200."""
+    return await post(sender(trusted), zoo.url("ok", HOST))
+
+
+async def test_a_valid_certificate_is_accepted(trusted: Authority) -> None:
+    async with running_receivers(trusted.serving(HOST)) as zoo:
+        answer = await post_to(zoo, trusted)
+        (request,) = zoo.requests("ok")
+    assert answer.outcome is AttemptOutcome.DELIVERED
+    assert request.headers["host"] == f"{HOST}:{zoo.port}"
+
+
+async def test_an_encrypted_connection_is_reused(trusted: Authority) -> None:
+    async with running_receivers(trusted.serving(HOST)) as zoo:
+        connection = sender(trusted).connection(target(zoo.url("ok", HOST)))
+        answers = [await connection.post(HEADERS, BODY) for _ in range(3)]
+        connection.close()
+        assert zoo.connections == 1
+    assert {answer.status for answer in answers} == {200}
+
+
+async def test_a_certificate_for_another_name_is_refused(trusted: Authority) -> None:
+    async with running_receivers(trusted.serving("other.example.com")) as zoo:
+        assert await post_to(zoo, trusted) == TLS_FAILED
+        assert zoo.received == []
+
+
+async def test_an_expired_certificate_is_refused(trusted: Authority) -> None:
+    async with running_receivers(trusted.serving(HOST, expired=True)) as zoo:
+        assert await post_to(zoo, trusted) == TLS_FAILED
+        assert zoo.received == []
+
+
+async def test_a_self_signed_certificate_is_refused(trusted: Authority) -> None:
+    async with running_receivers(trusted.serving(HOST, self_signed=True)) as zoo:
+        assert await post_to(zoo, trusted) == TLS_FAILED
+        assert zoo.received == []
+
+
+async def test_an_unknown_certificate_authority_is_refused(trusted: Authority) -> None:
+    async with running_receivers(trusted.serving(HOST)) as zoo:
+        resolver = Resolver(allowed=LOOPBACK, lookup=names({}, otherwise=["127.0.0.1"]))
+        assert await post(Sender(resolver), zoo.url("ok", HOST)) == TLS_FAILED
+
+
+async def test_a_server_that_supports_only_tls_1_0_is_refused(trusted: Authority) -> None:
+    async with running_receivers(only_tls_1_0(trusted.serving(HOST))) as zoo:
+        if not await can_connect(only_tls_1_0(trusted.trusting()), zoo.port):
+            pytest.skip("this OpenSSL does not support TLS 1.0")
+        assert await post_to(zoo, trusted) == TLS_FAILED
+        assert zoo.received == []
+
+
+async def test_a_server_without_tls_is_refused(trusted: Authority) -> None:
+    plain = await asyncio.start_server(answer_without_tls, "127.0.0.1", 0)
+    async with plain:
+        port = plain.sockets[0].getsockname()[1]
+        assert await post(sender(trusted), f"https://{HOST}:{port}/") == TLS_FAILED
+
+
+def test_the_sender_rejects_a_tls_context_that_checks_less() -> None:
+    blind = ssl.create_default_context()
+    blind.check_hostname = False
+    trusting = ssl.create_default_context()
+    trusting.check_hostname = False
+    trusting.verify_mode = ssl.CERT_NONE
+    for context in (blind, trusting, only_tls_1_0(ssl.create_default_context())):
+        with pytest.raises(ValueError, match="does not protect"):
+            Sender(Resolver(), tls=context)
+
+
+def test_the_default_tls_context_is_strict() -> None:
+    context = strict_tls()
+    assert context.check_hostname
+    assert context.verify_mode is ssl.CERT_REQUIRED
+    assert context.minimum_version is ssl.TLSVersion.TLSv1_2
+
+
+def only_tls_1_0(context: ssl.SSLContext) -> ssl.SSLContext:
+    """Restrict the context to TLS 1.0."""
+    with warnings.catch_warnings():
+        warnings.simplefilter("ignore", DeprecationWarning)
+        context.minimum_version = ssl.TLSVersion.TLSv1
+        context.maximum_version = ssl.TLSVersion.TLSv1
+    context.set_ciphers("ALL:@SECLEVEL=0")
+    return context
+
+
+async def answer_without_tls(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+    """Answer the first byte, even of a TLS handshake, with plain HTTP."""
+    await reader.read(1)
+    writer.write(b"HTTP/1.1 400 This is plain HTTP\r\nConnection: close\r\n\r\n")
+    writer.close()
+
+
+async def can_connect(context: ssl.SSLContext, port: int) -> bool:
+    """True if a client with this context can connect to the receivers."""
+    try:
+        _, writer = await asyncio.open_connection(
+            "127.0.0.1", port, ssl=context, server_hostname=HOST
+        )
+    except OSError:
+        return False
+    writer.close()
+    return True

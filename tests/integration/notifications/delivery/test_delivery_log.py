@@ -1,0 +1,195 @@
+"""The delivery log: requests, attempts and answers, and who can read them."""
+
+from datetime import timedelta
+from typing import Any
+
+import pytest
+from sqlalchemy import text
+
+from services.notifications.delivery.store.delivery_log import delete_old_deliveries
+from tests.integration.notifications.conftest import Office
+from tests.integration.notifications.delivery.conftest import settings_of
+from tests.integration.notifications.delivery.owners import (
+    CIRCULAR,
+    VERIFICATION,
+    Owners,
+    answering,
+    owners_of,
+    path_of,
+)
+from tests.support.receiving import Reply, confirming
+from tests.support.suite import code_of
+
+SEAL = "UPDATE webhook_attempts SET excerpt = :sealed WHERE delivery_id = :id"
+
+
+async def attempts_of(owners: Owners, unit: str, entry: dict[str, Any]) -> list[dict[str, Any]]:
+    whole = await owners.of(unit).get(path_of(entry))
+    return list(whole["attempts"])
+
+
+async def set_answer(office: Office, delivery_id: str, answer: bytes) -> None:
+    """Store ``answer`` for the attempts of a delivery, as if its receiver had a public address."""
+    sealed = settings_of(office).keyring.seal(answer, delivery_id)
+    async with office.database.begin() as work:
+        await work.run(text(SEAL), sealed=sealed, id=delivery_id)
+
+
+async def test_the_log_shows_every_attempt_with_its_outcome(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        owners.receiver.behave = answering(503)
+        await office.issue()
+        await owners.idle()
+        (entry, _) = await owners.log(unit, made)
+        assert (entry["status"], entry["tried"], entry["last_status_code"]) == ("pending", 1, 503)
+        assert entry["next_attempt_at"] is not None
+        owners.receiver.behave = answering(301)
+        await owners.make_due()
+        owners.receiver.behave = lambda _: Reply(cut=True)
+        await owners.make_due()
+        owners.receiver.behave = confirming
+        await owners.make_due()
+        whole = await owners.of(unit).get(path_of(entry))
+        assert [(a["number"], a["outcome"], a["status_code"]) for a in whole["attempts"]] == [
+            (1, "refused", 503),
+            (2, "redirected", 301),
+            (3, "unreachable", None),
+            (4, "delivered", 204),
+        ]
+        started = [attempt["started_at"] for attempt in whole["attempts"]]
+        assert started == sorted(started)
+        assert (whole["status"], whole["tried"], whole["last_outcome"]) == (
+            "delivered",
+            4,
+            "delivered",
+        )
+        assert whole["next_attempt_at"] is None
+        assert whole["updated_at"] == whole["settled_at"]
+
+
+async def test_the_log_shows_the_request_without_its_signature(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        await office.issue()
+        await owners.idle()
+        (sent,) = owners.requests()
+        (entry, _) = await owners.log(unit, made)
+        whole = await owners.of(unit).get(path_of(entry))
+        assert whole["request"] == {
+            "webhook_id": sent.webhook_id,
+            "body": sent.body.decode(),
+        }
+        assert sent.headers["webhook-signature"] not in str(whole)
+
+
+async def test_the_log_shows_the_url_that_each_attempt_used(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit, "old")
+        owners.receiver.behave = answering(500)
+        await office.issue()
+        await owners.idle()
+        owners.receiver.behave = confirming
+        change = {"target_url": owners.receiver.url("new")}
+        await owners.of(unit).ask("PATCH", path_of(made), change, expect=200)
+        await owners.until(unit, made, status="active")
+        await owners.make_due()
+        (_, entry, _) = await owners.log(unit, made)
+        assert [a["target_url"] for a in await attempts_of(owners, unit, entry)] == [
+            made["target_url"],
+            change["target_url"],
+        ]
+
+
+async def test_old_settled_deliveries_are_deleted_and_pending_ones_kept(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        await office.issue()
+        await owners.idle()
+        owners.receiver.behave = answering(500)
+        await office.issue()
+        await owners.idle()
+        assert await office.run_timer("delete_old_deliveries") == 0
+        assert len(await owners.log(unit, made)) == 3
+        deleted = 0
+        for kept in (timedelta(days=1), timedelta(0), timedelta(0)):
+            async with office.database.begin() as work:
+                deleted += await delete_old_deliveries(work, kept)
+            assert deleted == (0 if kept else 4)
+        (remaining,) = await owners.log(unit, made)
+        assert (remaining["status"], remaining["tried"]) == ("pending", 1)
+        assert await office.scalar("SELECT count(*) FROM webhook_messages") == 1
+        assert await office.scalar("SELECT count(*) FROM webhook_attempts") == 1
+        assert len(await office.inbox(unit)) == 2
+
+
+async def test_the_log_is_paged_latest_first_and_can_be_filtered_by_status(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        for _ in range(2):
+            await office.issue()
+        await owners.idle()
+        owners.receiver.behave = answering(500)
+        await owners.test_event(unit, made)
+        await owners.idle()
+        whole = await owners.log(unit, made)
+        assert [(e["type"], e["test"], e["status"]) for e in whole] == [
+            (CIRCULAR, True, "pending"),
+            (CIRCULAR, False, "delivered"),
+            (CIRCULAR, False, "delivered"),
+            (VERIFICATION, False, "delivered"),
+        ]
+        assert await owners.log(unit, made, "?status=pending") == whole[:1]
+        assert await owners.log(unit, made, "?status=delivered") == whole[1:]
+        assert await owners.log(unit, made, "?status=failed") == []
+        path = f"{path_of(made)}/deliveries?limit=3"
+        first = await owners.of(unit).get(path)
+        last = await owners.of(unit).get(f"{path}&cursor={first['next_cursor']}")
+        assert [*first["items"], *last["items"]] == whole
+        assert last["next_cursor"] is None
+
+
+async def test_only_the_owner_sees_an_answer_and_invisible_characters_are_escaped(
+    office: Office,
+) -> None:
+    unit, other = await office.member(), await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        (entry,) = await owners.log(unit, made)
+        await set_answer(office, entry["id"], "维护中\x1b[2J\u202e".encode())
+        (attempt,) = await attempts_of(owners, unit, entry)
+        assert attempt["response_excerpt"] == "维护中\\x1b[2J\\u202e"
+        listed = await owners.of(unit).ask("GET", f"{path_of(made)}/deliveries")
+        assert "维护中" not in listed.text
+        hidden = await owners.of(other).ask("GET", path_of(entry))
+        assert code_of(hidden) == (404, "not_found")
+
+
+async def test_an_answer_from_a_private_network_is_not_shown(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        owners.receiver.behave = lambda _: Reply(500, b"the inside of a private network")
+        await office.issue()
+        await owners.idle()
+        (entry, _) = await owners.log(unit, made)
+        (attempt,) = await attempts_of(owners, unit, entry)
+        assert (attempt["status_code"], attempt["response_excerpt"]) == (500, None)
+
+
+@pytest.mark.parametrize("broken", ["excerpt || '\\x00'", "'\\x00'"])
+async def test_an_answer_that_cannot_be_decrypted_is_left_out(office: Office, broken: str) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        (entry,) = await owners.log(unit, made)
+        await set_answer(office, entry["id"], b"once escape_invisible")
+        async with office.database.begin() as work:
+            await work.run(text(f"UPDATE webhook_attempts SET excerpt = {broken}"))
+        (attempt,) = await attempts_of(owners, unit, entry)
+        assert (attempt["outcome"], attempt["response_excerpt"]) == ("delivered", None)

@@ -1,0 +1,127 @@
+"""A change to an endpoint takes effect at once, even during a run of deliveries to it."""
+
+import asyncio
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from typing import Any
+
+import pytest
+from sqlalchemy import text
+
+from tests.integration.notifications.conftest import Office
+from tests.integration.notifications.delivery.conftest import deliverer
+from tests.integration.notifications.delivery.owners import (
+    VERIFICATION,
+    Owners,
+    delivering,
+    owners_of,
+    path_of,
+    said,
+)
+from tests.integration.notifications.endpoints.test_secrets import opens, rotate
+from tests.support.eventually import eventually
+from tests.support.receiving import Received, Reply, confirming, receiving
+
+CIRCULARS = 8
+ANSWERS_AFTER = 0.4
+"""Seconds. A deliverer rereads an endpoint's settings sooner, so at most one request after a change uses the old ones."""
+
+
+def slow(request: Received) -> Reply:
+    """A receiver that confirms ownership checks at once and answers all other requests late."""
+    return (
+        confirming(request) if said(request)["type"] == VERIFICATION else Reply(after=ANSWERS_AFTER)
+    )
+
+
+@asynccontextmanager
+async def slow_run(office: Office, unit: str) -> AsyncIterator[tuple[Owners, dict[str, Any]]]:
+    """Start a run of deliveries, and enter the block while the second request is open."""
+    async with receiving(slow) as receiver:
+        owners = Owners(office, receiver)
+        async with delivering(office):
+            made = await owners.endpoint(unit)
+        for _ in range(CIRCULARS):  # all before the run, which would overtake a busy machine
+            await office.issue()
+        async with delivering(office):
+            await until_requested(owners, 2)
+            yield owners, made
+
+
+async def until_requested(owners: Owners, count: int) -> None:
+    async def is_requested() -> bool:
+        return len(owners.requests()) >= count
+
+    await eventually(is_requested)
+
+
+def since(owners: Owners, at: float) -> list[Received]:
+    """The requests received at the default path after ``at``."""
+    return [request for request in owners.requests() if request.at > at]
+
+
+@pytest.mark.parametrize("compromised", [False, True])
+async def test_a_new_secret_signs_the_rest_of_a_run(office: Office, *, compromised: bool) -> None:
+    unit = await office.member()
+    async with slow_run(office, unit) as (owners, made):
+        new = (await rotate(owners, unit, made, compromised=compromised))["secret"]
+        rotated_at = asyncio.get_running_loop().time()
+        await owners.idle()
+        later = since(owners, rotated_at)
+        assert len(owners.requests()) == CIRCULARS
+        assert len(later) >= CIRCULARS // 2
+        assert sum(not opens(new, request) for request in later) <= 1
+        assert sum(opens(made["secret"], request) for request in later) <= (
+            1 if compromised else len(later)
+        )
+
+
+async def test_the_rest_of_a_run_goes_to_the_new_address(office: Office) -> None:
+    unit = await office.member()
+    async with slow_run(office, unit) as (owners, made):
+        change = {"target_url": owners.receiver.url("new")}
+        await owners.of(unit).ask("PATCH", path_of(made), change, expect=200)
+        moved_at = asyncio.get_running_loop().time()
+        await owners.until(unit, made, status="active")
+        await owners.idle()
+        assert len(since(owners, moved_at)) <= 1
+        webhook_ids = [request.webhook_id for request in owners.requests() + owners.requests("new")]
+        assert len(webhook_ids) == len(set(webhook_ids)) == CIRCULARS
+
+
+async def test_a_deleted_endpoint_does_not_get_the_rest_of_a_run(office: Office) -> None:
+    unit = await office.member()
+    async with slow_run(office, unit) as (owners, made):
+        await owners.of(unit).ask("DELETE", path_of(made), expect=204)
+        deleted_at = asyncio.get_running_loop().time()
+        other = await owners.endpoint(unit, "other")
+        for _ in range(CIRCULARS):
+            await owners.test_event(unit, other)
+
+        async def has_arrived() -> bool:
+            return len(owners.told("other")) == CIRCULARS
+
+        await eventually(has_arrived)
+        assert len(since(owners, deleted_at)) <= 1
+
+
+async def test_a_stopping_deliverer_sends_no_further_requests(office: Office) -> None:
+    """It releases the lease at once, so that another deliverer can send the rest."""
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        await owners.endpoint(unit)
+    async with receiving(slow) as receiver:
+        async with office.database.begin() as work:
+            await work.run(
+                text("UPDATE webhook_endpoints SET url = :url"), url=receiver.url("hook")
+            )
+        for _ in range(CIRCULARS):
+            await office.issue()
+        running = asyncio.create_task(deliverer(office).run())
+        await until_requested(Owners(office, receiver), 2)
+        running.cancel()
+        await asyncio.wait([running])
+        assert len(receiver.received) == 2
+    count = "SELECT count(*) FROM webhook_deliveries WHERE status = 'delivered' AND attempts = 1"
+    assert await office.scalar(count) == 1 + 2
+    assert await office.scalar("SELECT running FROM webhook_queues") == []

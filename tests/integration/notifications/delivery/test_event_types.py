@@ -1,0 +1,100 @@
+"""The published list of event types matches the webhooks that are sent."""
+
+from datetime import date
+from typing import Any
+
+from jsonschema import Draft202012Validator  # type: ignore[import-untyped]
+
+from services.notifications.notices.wording import SUBSCRIBABLE
+from shared.contracts.amendments import DaysAnnounced
+from shared.contracts.membership import (
+    BulletinPublished,
+    MemberEndingAnnounced,
+    MemberEndingRetracted,
+)
+from shared.contracts.pending import PendingActAdvanced
+from shared.db.roster_changes import start_over
+from shared.kernel.actor import Subject
+from shared.kernel.ids import new_id
+from tests.integration.notifications.conftest import Office
+from tests.integration.notifications.delivery.owners import owners_of, said
+from tests.support.announcements import ANNOUNCED, announced
+
+
+async def types_of(office: Office) -> dict[str, dict[str, Any]]:
+    page = await office.app.public.get("/v1/event-types")
+    assert page["next_cursor"] is None
+    return {item["type"]: item for item in page["items"]}
+
+
+async def test_the_list_of_event_types_is_public(office: Office) -> None:
+    types = await types_of(office)
+    assert {name for name, item in types.items() if item["choosable"]} == SUBSCRIBABLE
+    for name, item in types.items():
+        assert item["description"]["zh"]
+        assert item["description"]["en"]
+        assert item["docs_url"] == f"http://suite.test/docs/webhooks#{name}"
+
+
+async def test_webhooks_match_the_published_schema_of_their_type(office: Office) -> None:
+    """The test sends one webhook of every type."""
+    unit = await office.member()
+    register, on = office.register, office.register.now.date()
+    ending = {"member_id": unit, "ending": "withdrawn", "effective_on": on}
+    async with owners_of(office) as owners:
+        await owners.endpoint(unit)
+        await office.issue(acknowledgement_required=True)
+        register.change_particulars(unit)
+        mandate = register.appoint(unit, Subject("https://issuer.test", "li.min"))
+        register.remove(unit, mandate)
+        register.reinstate(unit)
+        await owners.register_says()
+        await owners.announce(
+            _bulletin(office),
+            MemberEndingAnnounced.model_validate(ending),
+            MemberEndingRetracted.model_validate(ending),
+            *(announced(type_, unit) for type_ in ANNOUNCED),
+            *(announced(t, role=None) for t in ANNOUNCED if issubclass(t, PendingActAdvanced)),
+            announced(DaysAnnounced, role=None),
+        )
+        register.end(unit)
+        await owners.register_says()
+        await owners.idle()
+        sent = {said(request)["type"]: said(request) for request in owners.receiver.received}
+        schemas = await types_of(office)
+        assert sent.keys() == schemas.keys()
+        for name, body in sent.items():
+            Draft202012Validator(schemas[name]["payload_schema"]).validate(body)
+
+
+async def test_rebuilding_the_roster_sends_no_webhook_again(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        await owners.endpoint(unit)
+        office.register.change_particulars(unit)
+        await owners.register_says()
+        await owners.idle()
+        sent = len(owners.receiver.received)
+        assert sent > 1
+        async with office.database.begin() as work:
+            await start_over(work)
+        await owners.announce(*office.register.changes)
+        await owners.idle()
+        assert len(owners.receiver.received) == sent
+
+
+def _bulletin(office: Office) -> BulletinPublished:
+    return BulletinPublished.model_validate(
+        {
+            "bulletin_id": new_id("bul"),
+            "number": 12,
+            "erratum_of": None,
+            "from_day": date(2026, 2, 1),
+            "to_day": date(2026, 2, 28),
+            "members_count": 34,
+            "joined_count": 2,
+            "ceased_count": 1,
+            "register_version": office.register.version,
+            "register_head": office.register.head,
+        }
+    )

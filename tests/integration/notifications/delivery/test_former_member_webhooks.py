@@ -1,0 +1,139 @@
+"""Webhooks to a unit that leaves."""
+
+import pytest
+
+from tests.integration.notifications.conftest import Office
+from tests.integration.notifications.delivery.owners import CIRCULAR, answering, owners_of, path_of
+from tests.support.receiving import Reply, confirming
+from tests.support.suite import code_of
+
+ENDED = "membership.member.ended.v1"
+
+
+async def test_the_last_webhook_to_a_member_is_the_end_of_its_membership(office: Office) -> None:
+    """The endpoint stays retired when the unit becomes a member again."""
+    unit, stays = await office.member(), await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit, "leaves")
+        await owners.endpoint(stays, "stays")
+        await office.issue()
+        office.register.end(unit)
+        await owners.register_says()
+        await office.issue()
+        await owners.idle()
+        assert owners.told("leaves") == [CIRCULAR, ENDED]
+        assert owners.told("stays") == [CIRCULAR, CIRCULAR]
+        api = owners.of(unit)
+        assert len(await office.inbox(unit)) == 1
+        for path in ("/v1/webhook-endpoints", path_of(made)):
+            assert code_of(await api.ask("GET", path)) == (404, "not_found")
+        await office.member(former=unit)
+        seen = await owners.see(unit, made)
+        assert (seen["status"], seen["allowed_actions"]) == ("retired", [])
+        refused = await api.ask("POST", f"{path_of(made)}/enabling")
+        assert code_of(refused) == (409, "not_allowed_now")
+        await office.issue()
+        await owners.idle()
+        assert owners.told("leaves") == [CIRCULAR, ENDED]
+        await api.ask("DELETE", path_of(made), expect=204)
+
+
+async def test_endpoints_stay_retired_if_exit_and_readmission_arrive_in_one_batch(
+    office: Office,
+) -> None:
+    """This happens after an outage of notifications."""
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        await owners.endpoint(unit)
+        office.register.change_particulars(unit)
+        office.register.end(unit)
+        office.register.accede(unit)
+        office.register.change_particulars(unit)
+        await owners.register_says()
+        await owners.idle()
+        assert owners.told() == ["membership.member.particulars_changed.v1", ENDED]
+
+
+async def test_endpoints_go_on_if_the_exit_was_a_mistake_but_not_those_of_an_earlier_membership(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        await owners.endpoint(unit, "earlier")
+        office.register.end(unit)
+        await owners.register_says()
+        await office.member(former=unit)
+        await owners.endpoint(unit, "present")
+        office.register.end(unit)
+        office.register.reinstate(unit)
+        await owners.register_says()
+        await office.issue()
+        await owners.idle()
+        assert owners.told("present") == [ENDED, "membership.member.acceded.v1", CIRCULAR]
+        assert owners.told("earlier") == [ENDED]
+
+
+async def test_deliveries_pending_at_the_exit_are_still_made(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        await owners.endpoint(unit)
+        owners.receiver.behave = answering(503)
+        await office.issue()
+        await owners.idle()
+        office.register.end(unit)
+        await owners.register_says()
+        await owners.idle()
+        owners.receiver.behave = confirming
+        await owners.make_due()
+        delivered = "SELECT count(*) FROM webhook_deliveries WHERE status = 'delivered'"
+        assert await office.scalar(delivered) == 3
+
+
+async def test_an_unverified_url_gets_no_webhooks_after_the_exit(office: Office) -> None:
+    """The pending delivery was meant for the former URL, and the new one has not confirmed its ownership check."""
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit, "old")
+        owners.receiver.behave = answering(503)
+        await office.issue()
+        await owners.idle()
+        owners.receiver.behave = lambda _: Reply(500)
+        change = {"target_url": owners.receiver.url("somebody")}
+        await owners.of(unit).ask("PATCH", path_of(made), change, expect=200)
+        await owners.idle()
+        office.register.end(unit)
+        await owners.register_says()
+        await owners.make_due()
+        assert owners.told("somebody") == []
+
+
+async def test_a_disabled_endpoint_gets_no_webhooks_after_the_exit(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        owners.receiver.behave = answering(503)
+        await office.issue()
+        await owners.idle()
+        owners.receiver.behave = answering(410)
+        await office.issue()
+        await owners.until(unit, made, status="disabled")
+        owners.receiver.behave = confirming
+        office.register.end(unit)
+        await owners.register_says()
+        await owners.make_due()
+        assert owners.told() == [CIRCULAR, CIRCULAR]
+
+
+@pytest.mark.parametrize("status", [410, 500])
+async def test_an_exit_retires_disabled_and_failing_endpoints(office: Office, status: int) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        owners.receiver.behave = answering(status)
+        await office.issue()
+        await owners.until(unit, made, status="disabled" if status == 410 else "active")
+        office.register.end(unit)
+        await owners.register_says()
+        known = await office.scalar("SELECT watermark FROM roster_state")
+        assert known == office.register.version
+        assert await office.scalar("SELECT status FROM webhook_endpoints") == "retired"

@@ -1,0 +1,59 @@
+"""An internal error in one delivery, or while a message is expanded, does not stop deliveries that already exist."""
+
+from sqlalchemy import text
+
+from services.notifications.delivery.store.messages import expand_messages
+from tests.integration.notifications.conftest import Office
+from tests.integration.notifications.delivery.conftest import delivering, members_with_systems
+from tests.integration.notifications.delivery.owners import CIRCULAR, Owners, said
+from tests.support.eventually import eventually
+from tests.support.receiving import confirming, receiving
+
+BREAK_CHECK = "UPDATE webhook_messages SET data = '{}'"
+BREAK_NOTICE = """
+UPDATE notices SET audience = 'nobody'
+WHERE id = (SELECT notice_id FROM webhook_messages WHERE NOT is_expanded)
+"""
+
+
+async def test_an_internal_error_counts_as_a_failed_attempt(office: Office) -> None:
+    """The stored ownership check has lost its challenge, so processing the answer fails."""
+    unit = await office.member()
+    async with receiving(confirming) as receiver:
+        owners = Owners(office, receiver)
+        made = await owners.register(unit)
+        async with office.database.begin() as work:
+            await work.run(text(BREAK_CHECK))
+        async with delivering(office):
+            await owners.idle()
+            (entry,) = await owners.log(unit, made)
+            assert (entry["status"], entry["tried"], entry["last_outcome"]) == (
+                "pending",
+                1,
+                "fault",
+            )
+            for _ in range(2):
+                await owners.make_due()
+            (entry,) = await owners.log(unit, made)
+            assert (entry["status"], entry["tried"]) == ("failed", 3)
+            assert len(owners.checks()) == 3
+
+
+async def test_a_message_that_cannot_be_expanded_does_not_stop_existing_deliveries(
+    office: Office,
+) -> None:
+    async with receiving() as receiver:
+        await members_with_systems(office, 1, receiver)
+        await office.issue()
+        async with office.database.begin() as work:
+            await expand_messages(work)
+        await office.issue()
+        async with office.database.begin() as work:
+            await work.run(text(BREAK_NOTICE))
+
+        async def has_arrived() -> bool:
+            return bool(receiver.received)
+
+        async with delivering(office):
+            await eventually(has_arrived, within=5)
+    assert [said(request)["type"] for request in receiver.received] == [CIRCULAR]

@@ -1,0 +1,157 @@
+"""Leases on endpoints: what happens when a deliverer is killed, or reports late or twice."""
+
+from datetime import timedelta
+from typing import Any
+
+import pytest
+
+from services.notifications.delivery.store.deliveries import (
+    AttemptResult,
+    Report,
+    Run,
+    Taken,
+    take_runs,
+)
+from services.notifications.delivery.store.messages import expand_messages
+from services.notifications.delivery.usecases.deliveries import conclude, record_reports
+from services.notifications.notices.domain.attempt import Answer
+from tests.integration.notifications.conftest import Office
+from tests.integration.notifications.delivery.conftest import settings_of
+from tests.integration.notifications.delivery.owners import CIRCULAR, owners_of, path_of
+from tests.support.endpoints import end_leases
+from tests.support.wrong_clock import written_ahead
+
+CIRCULARS = 6
+
+
+async def endpoint_with_pending_deliveries(office: Office, unit: str) -> dict[str, Any]:
+    """Create an endpoint with several pending deliveries, while no deliverer runs."""
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+    for _ in range(CIRCULARS):
+        await office.issue()
+    async with office.database.begin() as work:
+        while await expand_messages(work):
+            pass
+    return made
+
+
+async def lease(office: Office) -> Run:
+    """Lease the only endpoint and return its run."""
+    async with office.database.begin() as work:
+        (run,) = await take_runs(work, settings_of(office).keyring, limit=10, slow=False)
+    return run
+
+
+def attempt(office: Office, run: Run, taken: Taken, answer: Answer) -> AttemptResult:
+    """The record of an attempt that got ``answer`` at once."""
+    return conclude(
+        taken,
+        answer,
+        settings_of(office).keyring,
+        started_at=run.taken_at,
+        duration=timedelta(0),
+        lot=0,
+    )
+
+
+async def report(office: Office, *reports: Report) -> None:
+    """Record reports about runs."""
+    async with office.database.begin() as work:
+        await record_reports(work, reports)
+
+
+async def attempts(office: Office, unit: str, made: dict[str, Any]) -> list[list[tuple[int, str]]]:
+    """The attempts (number, outcome) at each delivery of a circular, in the order of the circulars."""
+    api = office.as_member(unit)
+    page = await api.get(f"{path_of(made)}/deliveries")
+    whole = [await api.get(path_of(e)) for e in reversed(page["items"]) if e["type"] == CIRCULAR]
+    return [[(a["number"], a["outcome"]) for a in entry["attempts"]] for entry in whole]
+
+
+@pytest.mark.parametrize("is_killed", [False, True])
+async def test_webhooks_do_not_wait_for_the_time_of_a_clock_that_was_ahead(
+    office: Office, is_killed: bool
+) -> None:
+    """Nor does the lease of a deliverer that was killed."""
+    await endpoint_with_pending_deliveries(office, await office.member())
+    if is_killed:
+        await lease(office)
+    await written_ahead(office.database)
+    async with office.database.begin() as work:
+        assert not await take_runs(work, settings_of(office).keyring, limit=10, slow=False)
+    assert await office.run_timer("hurry_webhooks") == 1
+    assert len((await lease(office)).deliveries) == CIRCULARS
+    assert await office.run_timer("hurry_webhooks") == 0, "the new lease is valid"
+
+
+async def test_after_an_expired_lease_only_the_started_delivery_is_interrupted(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    made = await endpoint_with_pending_deliveries(office, unit)
+    run = await lease(office)
+    first, second = (
+        attempt(office, run, taken, Answer.of(status))
+        for taken, status in zip(run.deliveries, (204, 500), strict=False)
+    )
+    await report(office, Report(run, [first]), Report(run, [second]))
+    await end_leases(office.database)
+    again = await lease(office)
+    assert await attempts(office, unit, made) == [
+        [(1, "delivered")],
+        [(1, "refused")],
+        [(1, "interrupted")],
+        [],
+        [],
+        [],
+    ]
+    assert [(taken.number, taken.failures) for taken in again.deliveries] == [
+        (2, 0),
+        (1, 0),
+        (1, 0),
+        (1, 0),
+    ]
+
+
+async def test_a_repeated_report_is_recorded_once(office: Office) -> None:
+    """A deliverer repeats a report if the connection breaks during the commit."""
+    unit = await office.member()
+    made = await endpoint_with_pending_deliveries(office, unit)
+    run = await lease(office)
+    refused = attempt(office, run, run.deliveries[0], Answer.of(500))
+    for _ in range(2):
+        await report(office, Report(run, [refused]))
+    assert (await attempts(office, unit, made))[0] == [(1, "refused")]
+    failures = "SELECT failures FROM webhook_deliveries WHERE id = :id"
+    assert await office.scalar(failures, id=run.deliveries[0].id) == 1
+
+
+async def test_a_report_for_a_lost_lease_is_discarded(office: Office) -> None:
+    unit = await office.member()
+    made = await endpoint_with_pending_deliveries(office, unit)
+    lost = await lease(office)
+    await end_leases(office.database)
+    await lease(office)
+    gone = attempt(office, lost, lost.deliveries[0], Answer.of(410))
+    await report(office, Report(lost, [gone], is_over=True))
+    assert (await attempts(office, unit, made))[:2] == [[(1, "interrupted")], []]
+    assert (await office.as_member(unit).get(path_of(made)))["status"] == "active"
+    assert await office.scalar("SELECT running <> '{}' FROM webhook_queues")
+
+
+async def test_a_410_from_the_former_url_does_not_disable_the_endpoint(office: Office) -> None:
+    """The delivery goes to the new URL, like all pending ones."""
+    unit = await office.member()
+    made = await endpoint_with_pending_deliveries(office, unit)
+    run = await lease(office)
+    async with owners_of(office) as owners:
+        change = {"target_url": owners.receiver.url("new")}
+        await owners.of(unit).ask("PATCH", path_of(made), change, expect=200)
+        gone = attempt(office, run, run.deliveries[0], Answer.of(410))
+        await report(office, Report(run, [gone], is_over=True))
+        seen = await owners.until(unit, made, status="active")
+        assert (seen["target_url"], seen["disabled_reason"]) == (change["target_url"], None)
+        await owners.idle()
+        assert owners.told("new") == [CIRCULAR] * CIRCULARS
+    assert (await attempts(office, unit, made))[0] == [(1, "gone"), (2, "delivered")]

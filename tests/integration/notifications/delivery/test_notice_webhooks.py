@@ -1,0 +1,81 @@
+"""Webhooks for notices about amendments and bulletins."""
+
+from shared.contracts import amendments
+from shared.kernel.ids import new_id
+from tests.integration.notifications.conftest import Office
+from tests.integration.notifications.delivery.owners import owners_of, said
+from tests.support.announcements import announced
+from tests.support.events import a_numbered_event
+
+
+async def test_a_promulgation_reaches_every_members_endpoint(office: Office) -> None:
+    unit, other = await office.member(), await office.member()
+    promulgated = announced(amendments.ConventionPromulgated)
+    async with owners_of(office) as owners:
+        await owners.endpoint(unit, "one")
+        await owners.endpoint(other, "two", "amendments.convention.*")
+        await owners.announce(promulgated)
+        await owners.idle()
+        (notice,) = await office.inbox(unit)
+        for path in ("one", "two"):
+            (request,) = owners.requests(path)
+            assert said(request)["type"] == "amendments.convention.promulgated.v1"
+            assert said(request)["data"] == {
+                "notice_id": notice["id"],
+                "about_id": promulgated.convention_id,
+                "number": f"P-{office.register.now.year}-001",
+                "category": "convention",
+                "register_version": office.register.version,
+                "acknowledge_by": None,
+                "last_day": None,
+                "url": f"http://suite.test/v1/inbox/{notice['id']}",
+            }
+
+
+async def test_a_bulletin_reaches_every_members_endpoint_once(office: Office) -> None:
+    unit, other = await office.member(), await office.member()
+    edition = a_numbered_event(new_id("bul"), 3).model_copy(
+        update={"register_version": office.register.version}
+    )
+    async with owners_of(office) as owners:
+        await owners.endpoint(unit, "one")
+        await owners.endpoint(other, "two", "membership.bulletin.*")
+        await owners.endpoint(other, "circulars", "notifications.circular.*")
+        await owners.announce(edition)
+        await owners.idle()
+        (notice,) = await office.inbox(unit)
+        for path in ("one", "two"):
+            (request,) = owners.requests(path)
+            assert said(request)["type"] == "membership.bulletin.published.v1"
+            assert said(request)["data"] == {
+                "notice_id": notice["id"],
+                "about_id": edition.bulletin_id,
+                "number": notice["number"],
+                "category": "register",
+                "register_version": edition.register_version,
+                "acknowledge_by": None,
+                "last_day": None,
+                "url": f"http://suite.test/v1/inbox/{notice['id']}",
+            }
+        assert owners.told("circulars") == []
+
+
+async def test_events_about_one_unit_reach_only_its_endpoints(office: Office) -> None:
+    """The data of the webhook do not say which units the event names."""
+    unit, other = await office.member(), await office.member()
+    async with owners_of(office) as owners:
+        await owners.endpoint(unit, "one")
+        await owners.endpoint(other, "two")
+        await owners.announce(
+            announced(amendments.ProposalReminderDue, unit),
+            announced(amendments.ProposalVotesCast, unit),
+        )
+        await owners.idle()
+        assert sorted(owners.told("one")) == [
+            "amendments.proposal.reminder_due.v1",
+            "amendments.proposal.votes_cast.v1",
+        ]
+        assert owners.told("two") == []
+        for request in owners.requests("one"):
+            assert said(request)["data"]["number"] is None
+            assert unit not in str(said(request)["data"])

@@ -1,0 +1,181 @@
+"""Members get webhooks again that they lost or missed, or read the events themselves."""
+
+import json
+from datetime import timedelta
+
+import pytest
+
+from services.notifications.delivery.store.gauges import GAUGES
+from tests.integration.notifications.conftest import Office
+from tests.integration.notifications.delivery.owners import (
+    CIRCULAR,
+    answering,
+    as_json,
+    owners_of,
+    path_of,
+    said,
+)
+from tests.support.eventually import eventually
+from tests.support.receiving import Reply
+
+DISABLED = "notifications.endpoint.disabled.v1"
+FAILING_SINCE = """
+UPDATE webhook_queues SET failing_since = clock_timestamp() - CAST(:since AS interval) RETURNING endpoint_id
+"""
+AFTER_A_WEEKEND = (
+    "UPDATE webhook_deliveries SET failures = 8, next_attempt_at = now() + interval '1 day' WHERE status = 'pending'",
+    "UPDATE webhook_queues SET due_at = now() + interval '1 day', held_until = now() + interval '1 day'",
+)
+
+
+async def test_a_webhook_is_sent_again_with_the_same_id(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        await office.issue()
+        await owners.idle()
+        (delivery,) = [d for d in await owners.log(unit, made) if d["type"] == CIRCULAR]
+        await owners.of(unit).post(f"/v1/deliveries/{delivery['id']}/redelivery", expect=202)
+        await owners.idle()
+        first, second = [r for r in owners.requests() if r.webhook_id == delivery["webhook_id"]]
+        assert first.body == second.body
+        other = await office.member()
+        path = f"/v1/deliveries/{delivery['id']}/redelivery"
+        await owners.of(other).post(path, expect=404)
+
+
+async def test_webhooks_from_the_time_when_an_endpoint_was_disabled_can_be_fetched(
+    office: Office,
+) -> None:
+    """They arrive once, in the log and at the receiver, although others are sent again."""
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        since = await office.scalar("SELECT clock_timestamp()")
+        received = await office.issue()
+        await owners.idle()
+        owners.receiver.behave = answering(410)
+        await office.issue()
+        await owners.until(unit, made, status="disabled")
+        missed = await office.issue()
+        owners.receiver.behave = as_json
+        await owners.of(unit).post(f"{path_of(made)}/enabling")
+        await owners.until(unit, made, status="active")
+        body = {"since": (since - timedelta(seconds=1)).isoformat()}
+        await owners.of(unit).post(f"{path_of(made)}/recovery", body, expect=202)
+        await owners.until(unit, made, is_recovering=False)
+        await owners.idle()
+        log = [d for d in await owners.log(unit, made) if d["type"] == CIRCULAR]
+        assert [delivery["status"] for delivery in log] == ["delivered"] * 3
+        assert len({delivery["webhook_id"] for delivery in log}) == 3
+        numbers = [said(request)["data"]["number"] for request in owners.requests()]
+        assert numbers.count(received["number"]) == 2
+        assert numbers.count(missed["number"]) == 1
+        last, before = log[0]["id"], len(owners.requests())
+        await owners.of(unit).post(f"{path_of(made)}/recovery", {"since": last}, expect=202)
+        await owners.until(unit, made, is_recovering=False)
+        await owners.idle()
+        assert len(owners.requests()) == before
+        unknown = {"since": f"{last[:-4]}0000"}
+        await owners.of(unit).post(f"{path_of(made)}/recovery", unknown, expect=404)
+
+
+@pytest.mark.parametrize("way", ["recovery", "redelivery", "new address"])
+async def test_webhooks_that_wait_after_a_weekend_are_sent_now(office: Office, way: str) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made, owner = await owners.endpoint(unit), owners.of(unit)
+        since = await office.scalar("SELECT clock_timestamp()") - timedelta(seconds=1)
+        owners.receiver.behave = answering(503)
+        await office.issue()
+        await owners.idle()
+        for statement in AFTER_A_WEEKEND:
+            await office.execute(statement)
+        owners.receiver.behave = as_json
+        (waiting,) = await owners.log(unit, made, "?status=pending")
+        if way == "recovery":
+            await owner.post(f"{path_of(made)}/recovery", {"since": since.isoformat()}, expect=202)
+        elif way == "redelivery":
+            await owner.post(f"{path_of(waiting)}/redelivery", expect=202)
+        else:
+            body = {"target_url": owners.receiver.url("other")}
+            await owner.ask("PATCH", path_of(made), body, headers={"If-Match": "*"}, expect=200)
+
+        async def has_arrived() -> bool:
+            return bool((await owner.get(path_of(waiting)))["status"] == "delivered")
+
+        await eventually(has_arrived)
+        assert len((await owner.get(path_of(waiting)))["attempts"]) == 2
+
+
+async def test_an_ownership_check_that_waits_cannot_be_hurried(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office, lambda _: Reply(500)) as owners:
+        made = await owners.register(unit)
+        await owners.idle()
+        await office.execute(AFTER_A_WEEKEND[0])
+        (check,) = await owners.log(unit, made)
+        await owners.of(unit).post(f"{path_of(check)}/redelivery", expect=202)
+        await owners.idle()
+        assert len(owners.checks()) == 1
+
+
+async def test_events_can_be_read_in_order_without_an_endpoint(office: Office) -> None:
+    unit, other = await office.member(), await office.member()
+    circulars = [await office.issue() for _ in range(3)]
+    caller = office.as_member(unit)
+    page = await caller.get("/v1/events?limit=2")
+    rest = await caller.get(f"/v1/events?after={page['next']}")
+    numbers = [item["body"]["data"]["number"] for item in page["items"] + rest["items"]]
+    assert numbers == [circular["number"] for circular in circulars]
+    assert (await caller.get(f"/v1/events?after={rest['next']}"))["items"] == []
+    theirs = (await office.as_member(other).get("/v1/events"))["items"]
+    assert {item["id"] for item in theirs}.isdisjoint(item["id"] for item in page["items"])
+
+
+async def test_endpoints_are_not_disabled_while_no_receiver_answers(office: Office) -> None:
+    """Gongyue itself may have no way out. Those that stay silent are disabled once another receiver answers."""
+    units = [await office.member() for _ in range(2)]
+    async with owners_of(office) as owners:
+        made = [await owners.endpoint(unit) for unit in units]
+    async with owners_of(
+        office
+    ) as owners:  # at another address, so nobody listens at the former one
+
+        async def statuses() -> set[str]:
+            return {(await owners.see(*each))["status"] for each in zip(units, made, strict=True)}
+
+        await office.scalar(FAILING_SINCE, since=timedelta(days=6))
+        await office.issue()
+        await owners.idle()
+        assert await statuses() == {"active"}
+        async with office.database.read() as reading:
+            assert await reading.value(GAUGES["receivers_failing_share"][1]) == 1
+        await owners.endpoint(await office.member())
+        await owners.make_due()
+        assert await statuses() == {"disabled"}
+
+
+async def test_an_endpoint_is_disabled_after_five_days_of_failures(office: Office) -> None:
+    """One success in between starts the count again. Its owner gets a notice, by the event."""
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+
+        async def sent(status: int, failing_days: float) -> str:
+            await owners.idle()
+            await office.scalar(FAILING_SINCE, since=timedelta(days=failing_days))
+            owners.receiver.behave = answering(status)
+            await office.issue()
+            await owners.idle()
+            return str((await owners.see(unit, made))["status"])
+
+        assert await sent(500, 4.9) == "active"
+        assert await sent(204, 5.1) == "active"
+        assert await office.scalar("SELECT failing_since FROM webhook_queues") is None
+        assert await sent(500, 5.1) == "disabled"
+        assert (await owners.see(unit, made))["disabled_reason"] == "failing"
+        event = await office.scalar(
+            "SELECT body FROM outgoing_events WHERE type = :type", type=DISABLED
+        )
+        assert json.loads(event)["data"]["member_id"] == unit

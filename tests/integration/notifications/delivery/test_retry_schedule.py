@@ -1,0 +1,134 @@
+"""Retries of failed deliveries follow the published schedule and the receiver's ``Retry-After``."""
+
+from datetime import datetime, timedelta
+from typing import Any
+
+import pytest
+
+from services.notifications.delivery.store.deliveries import Report, take_runs
+from services.notifications.delivery.store.messages import expand_messages
+from services.notifications.delivery.usecases.deliveries import conclude, record_reports
+from services.notifications.notices.domain.attempt import JITTER, SCHEDULE, Answer
+from tests.integration.notifications.conftest import Office
+from tests.integration.notifications.delivery.conftest import settings_of
+from tests.integration.notifications.delivery.owners import (
+    CIRCULAR,
+    Owners,
+    answering,
+    owners_of,
+    path_of,
+)
+from tests.support.receiving import Received, Reply, confirming
+
+HOUR = timedelta(hours=1)
+DUE = "SELECT due_at FROM webhook_queues"
+NOW = "SELECT clock_timestamp()"
+
+
+def asking_to_wait(status: int) -> Reply:
+    """An answer with a ``Retry-After`` of one hour."""
+    return Reply(status, retry_after="3600")
+
+
+async def instant(office: Office, statement: str) -> datetime:
+    found: datetime = await office.scalar(statement)
+    return found
+
+
+async def end_of_last_attempt(owners: Owners, unit: str, entry: dict[str, Any]) -> datetime:
+    """The end of the last attempt at a delivery, less one millisecond because the duration is rounded."""
+    whole = await owners.of(unit).get(path_of(entry))
+    attempt = whole["attempts"][-1]
+    began = datetime.fromisoformat(attempt["started_at"])
+    return began + timedelta(milliseconds=attempt["duration_ms"] - 1)
+
+
+async def test_each_failure_schedules_the_next_attempt(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        owners.receiver.behave = answering(500)
+        await office.issue()
+        await owners.idle()
+        for tried, pause in enumerate(SCHEDULE, start=1):
+            (entry, _) = await owners.log(unit, made)
+            assert (entry["status"], entry["tried"]) == ("pending", tried)
+            due = datetime.fromisoformat(entry["next_attempt_at"])
+            ended = await end_of_last_attempt(owners, unit, entry)
+            assert ended + pause * (1 - JITTER) <= due
+            assert due <= await instant(office, NOW) + pause * (1 + JITTER)
+            assert await instant(office, DUE) == due
+            await owners.make_due()
+        (entry, _) = await owners.log(unit, made)
+        assert (entry["status"], entry["tried"]) == ("failed", len(SCHEDULE) + 1)
+        assert (await office.scalar(DUE), len(owners.requests())) == (None, len(SCHEDULE) + 1)
+
+
+@pytest.mark.parametrize("status", [429, 503])
+async def test_retry_after_delays_all_deliveries_to_the_endpoint(
+    office: Office, status: int
+) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        await owners.endpoint(unit)
+        owners.receiver.behave = answering(500)
+        for _ in range(3):
+            await office.issue()
+            await owners.idle()
+        owners.receiver.behave = lambda _: asking_to_wait(status)
+        asked = await instant(office, NOW)
+        await owners.make_due()
+        owners.receiver.behave = confirming
+        for _ in range(2):
+            await office.issue()
+            await owners.idle()
+        assert owners.told() == [CIRCULAR] * 4
+        assert await instant(office, DUE) >= asked + HOUR
+        await owners.make_due()
+        assert owners.told() == [CIRCULAR] * 9
+
+
+async def test_retry_after_from_the_former_url_does_not_delay_the_new_one(office: Office) -> None:
+    unit = await office.member()
+
+    def behave(request: Received) -> Reply:
+        return asking_to_wait(503) if request.path == "old" else confirming(request)
+
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit, "old")
+        owners.receiver.behave = behave
+        await office.issue()
+        await owners.idle()
+        change = {"target_url": owners.receiver.url("new")}
+        await owners.of(unit).ask("PATCH", path_of(made), change, expect=200)
+        await owners.until(unit, made, status="active")
+        await office.issue()
+        await owners.idle()
+        assert owners.told("new") == [CIRCULAR] * 2, "also the one that waited"
+        assert owners.told("old") == [CIRCULAR]
+
+
+async def test_a_late_retry_after_from_the_former_url_is_ignored(office: Office) -> None:
+    """The answer arrives after the endpoint's URL was changed."""
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit, "old")
+    await office.issue()
+    keyring = settings_of(office).keyring
+    async with office.database.begin() as work:
+        await expand_messages(work)
+        (run,) = await take_runs(work, keyring, limit=10, slow=False)
+    change = {"target_url": owners.receiver.url("new")}
+    await owners.of(unit).ask("PATCH", path_of(made), change, expect=200)
+    attempted = conclude(
+        run.deliveries[0],
+        Answer.of(503, "3600"),
+        keyring,
+        started_at=run.taken_at,
+        duration=timedelta(0),
+        lot=0,
+    )
+    async with office.database.begin() as work:
+        await record_reports(work, [Report(run, [attempted], is_over=True, hold=attempted.hold)])
+    assert attempted.hold == HOUR
+    assert await office.scalar("SELECT held_until FROM webhook_queues") is None

@@ -1,0 +1,137 @@
+"""A slow endpoint does not delay the others."""
+
+import asyncio
+from statistics import quantiles
+
+import pytest
+
+from services.notifications import workers
+from tests.integration.notifications.conftest import Office, to_members
+from tests.integration.notifications.delivery.conftest import delivering, members_with_systems
+from tests.support.eventually import eventually
+from tests.support.receiving import Received, Receiver, Reply, receiving
+
+HANGS = Reply(after=None)
+LATE = Reply(after=14)
+BROKEN = Reply(500)
+HEALTHY = Reply()
+
+HANG_SECONDS = 60
+"""The deadline of hanging requests. Healthy endpoints must get their webhooks sooner."""
+
+PLACES = 100
+"""Fewer than the hanging endpoints of the negative control, so that they occupy every place."""
+
+NEVER = 3600.0
+
+
+class Mixed:
+    """Receivers that answer 204, except those in ``bad``: these always give their own reply."""
+
+    def __init__(self) -> None:
+        self.bad: dict[str, Reply] = {}
+
+    def __call__(self, request: Received) -> Reply:
+        return self.bad.get(request.path, HEALTHY)
+
+    def spoil(self, units: list[str], share: int, *replies: Reply) -> set[str]:
+        """In every group of ``share`` units, assign the bad ``replies`` to the first ones. Returns the healthy units."""
+        bad = {
+            unit: replies[place % share]
+            for place, unit in enumerate(units)
+            if place % share < len(replies)
+        }
+        self.bad |= bad
+        return set(units) - bad.keys()
+
+    def did_all_hang_on(self, receiver: Receiver) -> bool:
+        """True if requests went to receivers that never answer, and all these requests are still open."""
+        asked = {r.path for r in receiver.received if self.bad.get(r.path) is HANGS}
+        return bool(asked) and all(receiver.open[unit] == 1 for unit in asked)
+
+
+async def issue_and_wait(
+    office: Office, receiver: Receiver, units: list[str], healthy: set[str], *, within: float = 60
+) -> list[float]:
+    """Issue a circular to the units and wait until the healthy ones have it.
+
+    Returns the seconds that each healthy unit waited.
+    """
+    begun = asyncio.get_running_loop().time()
+    for chunk in range(0, len(units), 500):
+        await office.issue(audience=to_members(*units[chunk : chunk + 500]))
+
+    async def have_it() -> bool:
+        return healthy <= {request.path for request in receiver.received}
+
+    await eventually(have_it, within=within)
+    return [request.at - begun for request in receiver.received if request.path in healthy]
+
+
+@pytest.mark.parametrize(
+    ("share", "bad"),
+    [
+        pytest.param(20, [HANGS, LATE, BROKEN], id="5 % hanging, 5 % late, 5 % failing"),
+        pytest.param(5, [HANGS], id="20 % hanging"),
+    ],
+)
+async def test_hanging_endpoints_do_not_delay_healthy_ones(
+    office: Office, share: int, bad: list[Reply]
+) -> None:
+    systems = Mixed()
+    async with receiving(systems) as receiver, delivering(office, deadline_seconds=HANG_SECONDS):
+        units = list(await members_with_systems(office, 1_000, receiver))
+        healthy = systems.spoil(units, share, *bad)
+        await issue_and_wait(office, receiver, units, healthy, within=HANG_SECONDS - 5)
+        assert systems.did_all_hang_on(receiver)
+        assert max(receiver.most_open.values()) == 1
+
+
+@pytest.mark.soak
+async def test_without_a_slow_lane_hanging_endpoints_delay_healthy_ones(office: Office) -> None:
+    """Negative control: hanging requests occupy all places until their deadline."""
+    systems = Mixed()
+    one_lane = {"fast_places": PLACES, "slow_places": 0, "deadline_seconds": 5}
+    async with receiving(systems) as receiver, delivering(office, **one_lane):
+        units = list(await members_with_systems(office, 1_000, receiver))
+        await issue_and_wait(office, receiver, units, systems.spoil(units, 5, HANGS))
+        assert not systems.did_all_hang_on(receiver)
+
+
+async def test_a_place_freed_by_a_silent_endpoint_is_used_at_once(
+    office: Office, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """The deliverer does not poll in this test, so the freed place must wake it."""
+    monkeypatch.setattr(workers, "CALM_SECONDS", NEVER)
+    systems = Mixed()
+    options = {"fast_places": 1, "deadline_seconds": HANG_SECONDS}
+    async with receiving(systems) as receiver, delivering(office, **options):
+        silent = list(await members_with_systems(office, 5, receiver))
+        systems.spoil(silent, 1, HANGS)
+        await office.issue(audience=to_members(*silent))
+
+        async def are_all_asked() -> bool:
+            return set(silent) <= {request.path for request in receiver.received}
+
+        await eventually(are_all_asked)
+        assert systems.did_all_hang_on(receiver)
+
+
+@pytest.mark.soak
+@pytest.mark.timeout(1800)
+async def test_slow_endpoints_do_not_delay_healthy_ones_among_ten_thousand(office: Office) -> None:
+    systems = Mixed()
+    async with receiving(systems) as receiver, delivering(office):
+
+        async def p99(count: int, share: int, *bad: Reply) -> float:
+            units = list(await members_with_systems(office, count, receiver))
+            took = await issue_and_wait(office, receiver, units, systems.spoil(units, share, *bad))
+            return quantiles(took, n=100)[98]
+
+        await p99(50, 1)  # warm-up
+        alone = await p99(10_000, 1)
+        mixed = await p99(10_000, 20, HANGS, LATE, BROKEN)
+        hanging = await p99(10_000, 5, HANGS)
+    assert mixed <= 1.5 * alone + 2, (alone, mixed)
+    assert hanging <= 3 * alone, (alone, hanging)
+    assert max(receiver.most_open.values()) == 1

@@ -1,0 +1,306 @@
+"""A member's webhook endpoints: creating, filtering, changing, disabling and deleting them."""
+
+import json
+from datetime import timedelta
+from typing import Any
+
+import pytest
+
+from services.notifications.endpoints.domain.endpoint import ENDPOINTS_A_MEMBER
+from shared.kernel.actor import Scope
+from tests.integration.notifications.conftest import Office, to_members
+from tests.integration.notifications.delivery.owners import (
+    CIRCULAR,
+    answering,
+    owners_of,
+    path_of,
+    said,
+)
+from tests.support.receiving import confirming
+from tests.support.suite import code_of
+
+HOUR = timedelta(hours=1)
+CHANGED = "membership.member.particulars_changed.v1"
+
+
+async def test_only_the_answer_to_the_creation_shows_the_secret(office: Office) -> None:
+    unit = await office.member()
+    api = office.as_member(unit)
+    body = {"target_url": "HTTP://Hooks.Unit.Example:80?a=1", "description": "生产环境"}
+    answer = await api.ask("POST", "/v1/webhook-endpoints", body, expect=201)
+    made = answer.json()
+    assert answer.headers["cache-control"] == "no-store"
+    assert answer.headers["location"] == made["url"]
+    assert made["secret"].startswith("whsec_")
+    assert made["target_url"] == "http://hooks.unit.example/?a=1"
+    assert (made["description"], made["event_types"]) == ("生产环境", [])
+    assert made["allowed_actions"] == ["change", "secret-rotation", "enabling"]
+    seen = await api.ask("GET", path_of(made), expect=200)
+    assert seen.headers["etag"].startswith('"1-')
+    shown_once = {"secret", "former_secrets_until"}
+    assert seen.json() == {k: v for k, v in made.items() if k not in shown_once}
+    assert (await api.get("/v1/webhook-endpoints"))["items"] == [seen.json()]
+
+
+async def test_repeating_an_idempotency_key_creates_another_endpoint(office: Office) -> None:
+    """The first answer is not stored for repetition, because it contains the secret."""
+    unit = await office.member()
+    api, key = office.as_member(unit), {"Idempotency-Key": "once"}
+    body = {"target_url": "http://hooks.unit.example/"}
+    first, second = [
+        await api.ask("POST", "/v1/webhook-endpoints", body, expect=201, headers=key)
+        for _ in range(2)
+    ]
+    assert "idempotency-replayed" not in second.headers
+    assert first.json()["id"] != second.json()["id"]
+    assert first.json()["secret"] != second.json()["secret"]
+    assert await office.scalar("SELECT count(*) FROM idempotency_keys") == 0
+
+
+@pytest.mark.parametrize(
+    ("url", "reason"),
+    [
+        ("ftp://hooks.unit.example/", "scheme"),
+        ("http://user@hooks.unit.example/", "credentials"),
+        ("http://hooks.unit.example/#here", "fragment"),
+        ("http://127.1/", "ip_literal"),
+        ("http://hooks.unit.example:0/", "port"),
+        ("http://h/" + "x" * 2048, "length"),
+    ],
+)
+async def test_a_forbidden_url_is_refused_with_the_reason(
+    office: Office, url: str, reason: str
+) -> None:
+    api = office.as_member(await office.member())
+    answer = await api.ask("POST", "/v1/webhook-endpoints", {"target_url": url})
+    assert code_of(answer) == (422, "target_refused")
+    assert answer.json()["reason"] == reason
+    assert url not in answer.text
+
+
+async def test_unknown_event_types_are_refused_with_pointers(office: Office) -> None:
+    api = office.as_member(await office.member())
+    made = await api.post(
+        "/v1/webhook-endpoints", {"target_url": "http://hooks.unit.example/"}, expect=201
+    )
+    wanted = {"event_types": ["membership.*", "audits.*", "*"]}
+    for method, path, body in (
+        ("POST", "/v1/webhook-endpoints", {"target_url": made["target_url"], **wanted}),
+        ("PATCH", path_of(made), wanted),
+    ):
+        answer = await api.ask(method, path, body)
+        assert code_of(answer) == (422, "event_type_unknown")
+        assert [error["pointer"] for error in answer.json()["errors"]] == [
+            "/event_types/1",
+            "/event_types/2",
+        ]
+    assert await api.get(path_of(made)) == {k: made[k] for k in await api.get(path_of(made))}
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        {"target_url": None},
+        {"target_url": 5},
+        {"event_types": None},
+        {"event_types": "membership.*"},
+        {"event_types": ["x"] * 51},
+        {"description": "x" * 201},
+        {"secret": "whsec_AAAA"},
+        {"status": "active"},
+    ],
+)
+async def test_an_invalid_change_is_refused(office: Office, body: dict[str, Any]) -> None:
+    api = office.as_member(await office.member())
+    made = await api.post(
+        "/v1/webhook-endpoints", {"target_url": "http://hooks.unit.example/"}, expect=201
+    )
+    assert code_of(await api.ask("PATCH", path_of(made), body)) == (422, "invalid_request")
+
+
+async def test_a_change_keeps_omitted_fields_and_null_clears_the_description(
+    office: Office,
+) -> None:
+    api = office.as_member(await office.member())
+    body = {
+        "target_url": "http://hooks.unit.example/",
+        "description": "生产环境",
+        "event_types": ["membership.*"],
+    }
+    made = await api.post("/v1/webhook-endpoints", body, expect=201)
+    nothing = (await api.ask("PATCH", path_of(made), {}, expect=200)).json()
+    assert nothing["version"] == made["version"]
+    changed = (await api.ask("PATCH", path_of(made), {"event_types": []}, expect=200)).json()
+    assert (changed["description"], changed["event_types"]) == ("生产环境", [])
+    changed = (await api.ask("PATCH", path_of(made), {"description": None}, expect=200)).json()
+    assert (changed["description"], changed["version"]) == (None, 3)
+
+
+async def test_an_eleventh_endpoint_is_refused(office: Office) -> None:
+    unit = await office.member()
+    api, body = office.as_member(unit), {"target_url": "http://hooks.unit.example/"}
+    for count in range(ENDPOINTS_A_MEMBER):
+        await office.advance(HOUR * (count // 4))
+        made = await api.post("/v1/webhook-endpoints", body, expect=201)
+    await office.advance(HOUR * 5)
+    answer = await api.ask("POST", "/v1/webhook-endpoints", body)
+    assert code_of(answer) == (409, "too_many_endpoints")
+    assert answer.json()["most"] == ENDPOINTS_A_MEMBER
+    await api.ask("DELETE", path_of(made), expect=204)
+    await api.post("/v1/webhook-endpoints", body, expect=201)
+
+
+async def test_each_endpoint_gets_only_the_event_types_of_its_filter(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        await owners.endpoint(unit, "everything")
+        await owners.endpoint(unit, "circulars", "notifications.circular.*")
+        await owners.endpoint(unit, "exactly", CHANGED)
+        bulletins = await owners.endpoint(unit, "bulletins", "membership.bulletin.*")
+        await office.issue()
+        office.register.change_particulars(unit)
+        await owners.register_says()
+        await owners.idle()
+        assert owners.told("everything") == [CIRCULAR, CHANGED]
+        assert owners.told("circulars") == [CIRCULAR]
+        assert owners.told("exactly") == [CHANGED]
+        assert owners.told("bulletins") == []
+        change = {"event_types": ["notifications.*"]}
+        await owners.of(unit).ask("PATCH", path_of(bulletins), change, expect=200)
+        await office.issue()
+        await owners.idle()
+        assert owners.told("bulletins") == [CIRCULAR]
+
+
+async def test_a_member_gets_only_its_own_changes_and_notices_addressed_to_it(
+    office: Office,
+) -> None:
+    unit, other = await office.member(), await office.member()
+    async with owners_of(office) as owners:
+        await owners.endpoint(unit, "own")
+        await owners.endpoint(other, "other")
+        await office.issue(audience=to_members(other))
+        office.register.change_particulars(other)
+        await owners.register_says()
+        await owners.idle()
+        assert owners.told("own") == []
+        assert owners.told("other") == [CIRCULAR, CHANGED]
+        (notice,) = await office.inbox(other)
+        assert said(owners.requests("other")[0])["data"]["url"] == notice["url"]
+
+
+async def test_a_410_disables_the_endpoint_until_it_is_enabled_again(office: Office) -> None:
+    """The inbox still gets all notices."""
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        owners.receiver.behave = answering(503)
+        await office.issue()
+        await owners.idle()
+        owners.receiver.behave = answering(410)
+        await office.issue()
+        seen = await owners.until(unit, made, status="disabled")
+        assert (seen["disabled_reason"], seen["allowed_actions"]) == (
+            "gone",
+            ["change", "enabling"],
+        )
+        await office.issue()
+        await owners.make_due()
+        assert len(owners.requests()) == 2
+        assert len(await office.inbox(unit)) == 3
+        owners.receiver.behave = confirming
+        await owners.of(unit).post(f"{path_of(made)}/enabling")
+        await owners.until(unit, made, status="active")
+        await owners.make_due()
+        assert [e["status"] for e in await owners.log(unit, made)].count("delivered") == 3
+        assert len(owners.requests()) == 3, "only the delivery that was pending is sent"
+
+
+async def test_a_410_stops_the_other_pending_deliveries(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        owners.receiver.behave = answering(503)
+        for _ in range(3):
+            await office.issue()
+        await owners.idle()
+        owners.receiver.behave = answering(410)
+        await owners.make_due()
+        await owners.until(unit, made, status="disabled")
+        assert len(owners.requests()) == 3 + 1
+
+
+async def test_a_test_event_is_marked_and_contains_no_real_data(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit, "hook", "membership.bulletin.*")
+        sent = await owners.test_event(unit, made)
+        await owners.idle()
+        (request,) = owners.requests()
+        assert request.webhook_id == sent
+        body = said(request)
+        assert (body["type"], body["test"]) == (CIRCULAR, True)
+        text = json.dumps(body["data"])
+        for real in (unit, made["id"], made["secret"]):
+            assert real not in text
+        (entry, _) = await owners.log(unit, made)
+        assert (entry["test"], entry["status"], entry["webhook_id"]) == (True, "delivered", sent)
+        check = {"type": "notifications.endpoint.verification_requested.v1"}
+        refused = await owners.of(unit).ask("POST", f"{path_of(made)}/test-event", check)
+        assert code_of(refused) == (422, "event_type_unknown")
+
+
+async def test_a_test_event_to_an_inactive_endpoint_is_refused(office: Office) -> None:
+    api = office.as_member(await office.member())
+    made = await api.post(
+        "/v1/webhook-endpoints", {"target_url": "http://hooks.unit.example/"}, expect=201
+    )
+    answer = await api.ask("POST", f"{path_of(made)}/test-event", {"type": CIRCULAR})
+    assert code_of(answer) == (409, "not_allowed_now")
+
+
+async def test_deleting_an_endpoint_deletes_its_secrets_and_log_and_stops_deliveries(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        owners.receiver.behave = answering(503)
+        await office.issue()
+        await owners.idle()
+        (entry, _) = await owners.log(unit, made)
+        stale = {"If-Match": '"1-owner"'}
+        answer = await owners.of(unit).ask("DELETE", path_of(made), headers=stale)
+        assert code_of(answer) == (412, "outdated")
+        await owners.of(unit).ask("DELETE", path_of(made), expect=204)
+        await office.issue()
+        await owners.make_due()
+        assert len(owners.requests()) == 1
+        for path in (path_of(made), f"{path_of(made)}/deliveries", path_of(entry)):
+            assert code_of(await owners.of(unit).ask("GET", path)) == (404, "not_found")
+        for table in ("secrets", "deliveries", "attempts", "queues"):
+            assert await office.scalar(f"SELECT count(*) FROM webhook_{table}") == 0
+
+
+async def test_another_members_endpoint_is_not_found(office: Office) -> None:
+    unit = await office.member()
+    others = [await office.member(), await office.member(scope=Scope.VOTE)]
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        (entry,) = await owners.log(unit, made)
+        path = path_of(made)
+        for caller in (*map(owners.of, others), office.secretary):
+            for method, there, body in (
+                ("GET", path, None),
+                ("PATCH", path, {"description": "x"}),
+                ("DELETE", path, None),
+                ("POST", f"{path}/secret-rotation", {}),
+                ("POST", f"{path}/test-event", {"type": CIRCULAR}),
+                ("POST", f"{path}/enabling", None),
+                ("GET", f"{path}/deliveries", None),
+                ("GET", path_of(entry), None),
+            ):
+                answer = await caller.ask(method, there, body)
+                assert code_of(answer) == (404, "not_found"), (method, there)
+        assert (await owners.of(others[0]).get("/v1/webhook-endpoints"))["items"] == []
+        assert (await owners.see(unit, made))["version"] == 2

@@ -1,0 +1,38 @@
+"""An operator replaces the key that encrypts webhook secrets: members notice nothing."""
+
+from services.notifications.endpoints.store import read_secrets
+from services.notifications.sealing import Keyring
+from services.notifications.service import notifications
+from services.notifications.settings import NotificationsSettings
+from tests.integration.notifications.conftest import Office
+from tests.integration.notifications.delivery.conftest import KEYS, settings_of
+from tests.integration.notifications.delivery.owners import owners_of, path_of
+from tests.support.suite import SUITE
+from tests.support.timers import run_timer
+
+NEW = "1a" * 32
+
+
+async def test_all_secrets_are_encrypted_again_so_that_the_former_key_can_go(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        await owners.of(unit).post(f"{path_of(made)}/secret-rotation", {"compromised": False})
+    async with office.database.read() as reading:
+        before = await read_secrets(reading, settings_of(office).keyring, made["id"])
+        assert await read_secrets(reading, Keyring.parse(NEW), made["id"]) == []
+    assert [secret.until is None for secret in before] == [True, False]
+    for keys, encrypted in ((f"{NEW},{KEYS}", 2), (f"{NEW},{KEYS}", 0), (f"{NEW},{NEW},{KEYS}", 0)):
+        settings = NotificationsSettings.model_validate({"webhook_keys": keys})
+        service = notifications(settings, SUITE)
+        assert await run_timer(service, office.database, "seal_again") == encrypted
+    async with office.database.read() as reading:
+        assert await read_secrets(reading, Keyring.parse(NEW), made["id"]) == before
+
+
+def test_a_deployment_with_one_key_reads_no_secrets() -> None:
+    for keys in ("", NEW, f"{NEW},{NEW}"):
+        service = notifications(NotificationsSettings.model_validate({"webhook_keys": keys}), SUITE)
+        assert "seal_again" not in {timer.name for timer in service.all_timers()}

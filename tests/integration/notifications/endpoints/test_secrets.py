@@ -1,0 +1,277 @@
+"""Signing secrets can be replaced without rejected webhooks, and are stored only encrypted."""
+
+import asyncio
+import base64
+from datetime import datetime, timedelta
+from itertools import pairwise
+from typing import Any
+
+import pytest
+from sqlalchemy import text
+from standardwebhooks import Webhook, WebhookVerificationError
+
+from services.notifications.delivery.store.deliveries import Report, take_runs
+from services.notifications.delivery.store.messages import expand_messages
+from services.notifications.delivery.usecases.deliveries import conclude, record_reports
+from services.notifications.notices.domain.attempt import Answer
+from services.notifications.workers import SEEN_SECONDS
+from tests.integration.notifications.conftest import Office
+from tests.integration.notifications.delivery.conftest import settings_of
+from tests.integration.notifications.delivery.owners import Owners, owners_of, path_of
+from tests.support.eventually import eventually
+from tests.support.receiving import Received, Reply
+from tests.support.suite import code_of
+
+ROTATIONS = 5
+DELIVERIES_A_MINUTE = 500
+BETWEEN_ROTATIONS = 8
+LATE_SECONDS = 0.25
+"""The time that a request may need to reach its receiver on a busy machine."""
+
+END_OVERLAPS = "UPDATE webhook_secrets SET until = clock_timestamp() WHERE until IS NOT NULL"
+TABLES = "SELECT tablename FROM pg_tables WHERE schemaname = 'public'"
+
+
+def opens(secret: str, request: Received) -> bool:
+    """True if a receiver that knows only ``secret`` accepts the request."""
+    try:
+        Webhook(secret).verify(request.body, dict(request.headers))
+    except WebhookVerificationError:
+        return False
+    return True
+
+
+async def rotate(
+    owners: Owners, unit: str, made: dict[str, Any], *, compromised: bool = False
+) -> dict[str, Any]:
+    rotated: dict[str, Any] = await owners.of(unit).post(
+        f"{path_of(made)}/secret-rotation", {"compromised": compromised}
+    )
+    return rotated
+
+
+async def next_requests(owners: Owners, unit: str, made: dict[str, Any]) -> list[Received]:
+    """Send four more messages and return their requests."""
+    seen = len(owners.requests())
+    for _ in range(4):
+        await owners.test_event(unit, made)
+    await owners.idle()
+    requests = owners.requests()[seen:]
+    assert len(requests) == 4
+    return requests
+
+
+async def requested(owners: Owners, office: Office, count: int) -> None:
+    """Send ``count`` more notices, and wait for as many requests."""
+    enough = len(owners.requests()) + count
+    for _ in range(count):
+        await office.issue()
+
+    async def has_come() -> bool:
+        return len(owners.requests()) >= enough
+
+    await eventually(has_come)
+
+
+async def end_overlaps(office: Office) -> None:
+    """Expire the replaced secrets now, instead of one day after the rotation."""
+    async with office.database.begin() as work:
+        await work.run(text(END_OVERLAPS))
+
+
+async def test_after_a_rotation_both_secrets_verify_each_webhook(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        old = made["secret"]
+        for _ in range(ROTATIONS):
+            rotated = await rotate(owners, unit, made)
+            new = rotated["secret"]
+            for request in await next_requests(owners, unit, made):
+                assert opens(old, request)
+                assert opens(new, request)
+            old = new
+        await end_overlaps(office)
+        for request in await next_requests(owners, unit, made):
+            assert opens(new, request)
+            assert len(request.headers["webhook-signature"].split(" ")) == 1
+
+
+async def test_rotations_during_deliveries_leave_no_webhook_unverifiable(office: Office) -> None:
+    """A receiver may switch to a new secret as late as the next rotation."""
+    unit = await office.member()
+    clock = asyncio.get_running_loop()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        owners.receiver.behave = lambda _: Reply(after=60 / DELIVERIES_A_MINUTE)
+        for _ in range(2 * BETWEEN_ROTATIONS):
+            await office.issue()
+        changes = [(clock.time(), made["secret"])]
+        for _ in range(ROTATIONS):
+            await requested(owners, office, BETWEEN_ROTATIONS)
+            secret = (await rotate(owners, unit, made))["secret"]
+            changes.append((clock.time(), secret))
+        await requested(owners, office, BETWEEN_ROTATIONS)
+        ends = [at for at, _ in changes[1:]] + [clock.time()]
+        for ((_, old), (at, new)), end in zip(pairwise(changes), ends[1:], strict=True):
+            meanwhile = [r for r in owners.requests() if at < r.at <= end]
+            assert len(meanwhile) >= BETWEEN_ROTATIONS
+            assert all(opens(old, r) for r in meanwhile)
+            assert all(opens(new, r) for r in meanwhile if r.at > at + SEEN_SECONDS + LATE_SECONDS)
+
+
+async def test_a_replaced_secret_stops_signing_after_a_day(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        rotated = await rotate(owners, unit, made)
+        until = datetime.fromisoformat(rotated["former_secrets_until"])
+        async with office.database.begin() as work:
+            assert timedelta(hours=23) < until - work.now <= timedelta(hours=24)
+        await end_overlaps(office)
+        for request in await next_requests(owners, unit, made):
+            assert opens(rotated["secret"], request)
+            assert not opens(made["secret"], request)
+
+
+async def test_a_compromised_secret_stops_signing_at_once(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        second = await rotate(owners, unit, made)
+        third = await rotate(owners, unit, made, compromised=True)
+        assert third["former_secrets_until"] is None
+        for request in await next_requests(owners, unit, made):
+            assert opens(third["secret"], request)
+            assert not opens(second["secret"], request)
+            assert not opens(made["secret"], request)
+
+
+async def test_at_most_two_former_secrets_still_sign(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        rotations = [await rotate(owners, unit, made) for _ in range(ROTATIONS)]
+        secrets = [shown["secret"] for shown in (made, *rotations)]
+        for request in await next_requests(owners, unit, made):
+            assert [opens(secret, request) for secret in secrets] == [False] * 3 + [True] * 3
+        assert await office.scalar("SELECT count(*) FROM webhook_secrets") == 3
+
+
+async def test_repeating_an_idempotency_key_rotates_the_secret_again(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        path, key = f"{path_of(made)}/secret-rotation", {"Idempotency-Key": "rotate"}
+        first, second = [
+            await owners.of(unit).ask("POST", path, {}, expect=200, headers=key) for _ in range(2)
+        ]
+        for answer in (first, second):
+            assert answer.headers["cache-control"] == "no-store"
+            assert "idempotency-replayed" not in answer.headers
+        assert first.json()["secret"] != second.json()["secret"]
+        stale = await owners.of(unit).ask("POST", path, {}, headers={"If-Match": '"1-owner"'})
+        assert code_of(stale) == (412, "outdated")
+
+
+async def test_a_rotation_replaces_a_secret_that_cannot_be_decrypted(office: Office) -> None:
+    """This restores the endpoint if the deployment has lost its encryption keys."""
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        async with office.database.begin() as work:
+            await work.run(text("UPDATE webhook_secrets SET sealed = sealed || '\\x00'"))
+        rotated = await rotate(owners, unit, made)
+        assert rotated["former_secrets_until"] is None
+        for request in await next_requests(owners, unit, made):
+            assert opens(rotated["secret"], request)
+
+
+async def test_a_secret_that_cannot_be_decrypted_does_not_delay_other_endpoints(
+    office: Office,
+) -> None:
+    broken, unit = await office.member(), await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(broken, "broken")
+        await owners.endpoint(unit)
+        async with office.database.begin() as work:
+            await work.run(
+                text(
+                    "UPDATE webhook_secrets SET sealed = sealed || '\\x00' WHERE endpoint_id = :id"
+                ),
+                id=made["id"],
+            )
+        await office.issue()
+
+        async def has_arrived() -> bool:
+            return bool(owners.told())
+
+        await eventually(has_arrived, within=5)
+
+
+async def tables_with_plaintext(office: Office, secret: str) -> list[str]:
+    """The tables that contain ``secret`` in any readable form."""
+    written = secret.removeprefix("whsec_")
+    key = base64.b64decode(written)
+    forms = [written, key.hex(), base64.urlsafe_b64encode(key).decode(), repr(key)[2:-1]]
+    found = []
+    async with office.database.begin() as work:
+        for (table,) in await work.rows(text(TABLES)):
+            rows = await work.rows(text(f'SELECT t::text FROM "{table}" t'))
+            if any(form in row for (row,) in rows for form in forms):
+                found.append(table)
+    return found
+
+
+async def test_no_table_contains_a_plaintext_secret(office: Office) -> None:
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        rotated = await rotate(owners, unit, made)
+        await next_requests(owners, unit, made)
+        for secret in (made["secret"], rotated["secret"]):
+            assert await tables_with_plaintext(office, secret) == []
+
+
+@pytest.mark.parametrize(
+    ("kept", "as_text"),
+    [("webhook_secrets SET sealed", False), ("webhook_endpoints SET description", True)],
+)
+async def test_the_search_finds_plaintext_secrets(
+    office: Office, kept: str, *, as_text: bool
+) -> None:
+    """Negative control: a table contains the key, or the secret as the API shows it."""
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        shown = made["secret"]
+        value = shown if as_text else base64.b64decode(shown.removeprefix("whsec_"))
+        async with office.database.begin() as work:
+            await work.run(text(f"UPDATE {kept} = :value"), value=value)
+        assert await tables_with_plaintext(office, shown) == [kept.split(" ", maxsplit=1)[0]]
+
+
+async def test_an_answer_that_repeats_our_headers_is_stored_encrypted(office: Office) -> None:
+    unit = await office.member()
+    api, keyring = office.as_member(unit), settings_of(office).keyring
+    body = {"target_url": "http://hooks.unit.example/"}
+    made = await api.post("/v1/webhook-endpoints", body, expect=201)
+    echoed = b"webhook-signature: v1,K5oZfzN95Z9UVu1EsfQmfVNQhnkZ2pj9o9NDN/H/pI4="
+    async with office.database.begin() as work:
+        await expand_messages(work)
+        (run,) = await take_runs(work, keyring, limit=10, slow=False)
+        attempted = conclude(
+            run.deliveries[0],
+            Answer.of(500, body=echoed),
+            keyring,
+            started_at=run.taken_at,
+            duration=timedelta(milliseconds=12),
+            lot=0,
+        )
+        await record_reports(work, [Report(run, [attempted], is_over=True)])
+    (entry,) = (await api.get(f"{path_of(made)}/deliveries"))["items"]
+    (attempt,) = (await api.get(path_of(entry)))["attempts"]
+    assert attempt["response_excerpt"] == echoed.decode()
+    kept = await office.scalar("SELECT string_agg(t::text, '') FROM webhook_attempts t")
+    for form in (echoed.decode(), echoed.hex(), echoed[20:60].hex()):
+        assert form not in kept

@@ -1,0 +1,186 @@
+"""The addressees of a notice, what reached them, and the reminders to acknowledge a circular."""
+
+import json
+from datetime import date, timedelta
+from typing import Any
+
+from deploy.demo.caller import if_match, path_of
+from services.notifications.delivery.usecases.issuing import give_notice_of_announcement
+from services.notifications.notices.wording import announcement_of
+from shared.contracts.notifications import AcknowledgementDue
+from shared.db.roster_changes import enter_changes
+from shared.kernel.ids import new_id
+from tests.integration.notifications.conftest import Office, to_members, to_sector
+from tests.support.register import tampered
+from tests.support.suite import code_of
+
+DUE = "notifications.circular.acknowledgement_due.v1"
+
+
+async def _path(office: Office, circular: dict[str, Any]) -> str:
+    """The path of the addressees of a circular's notice."""
+    (notice,) = (await office.secretary.get(f"/v1/notices?about_id={circular['id']}"))["items"]
+    return f"/v1/notices/{notice['id']}/addressees"
+
+
+async def _listed(office: Office, circular: dict[str, Any], query: str = "") -> dict[str, Any]:
+    listed: dict[str, Any] = await office.secretary.get(f"{await _path(office, circular)}{query}")
+    return listed
+
+
+async def _acknowledge(office: Office, unit: str) -> dict[str, Any]:
+    (notice, *_) = await office.inbox(unit)
+    done: dict[str, Any] = await office.as_member(unit).post(
+        f"/v1/inbox/{notice['id']}/acknowledgement"
+    )
+    return done
+
+
+def _ids(listed: dict[str, Any]) -> list[str]:
+    return [item["member_id"] for item in listed["items"]]
+
+
+async def test_the_list_shows_the_status_of_every_addressee(office: Office) -> None:
+    done, read, silent = [await office.member() for _ in range(3)]
+    circular = await office.issue(acknowledgement_required=True)
+    acknowledged = await _acknowledge(office, done)
+    (notice,) = await office.inbox(read)
+    await office.as_member(read).post(f"/v1/inbox/{notice['id']}/read")
+    listed = await _listed(office, circular)
+    assert (listed["addressed"], listed["acknowledged"], listed["outstanding"]) == (3, 1, 2)
+    assert (listed["number"], listed["acknowledge_by"]["article"]) == (circular["number"], "19")
+    assert _ids(listed) == [done, read, silent]
+    first, second, third = listed["items"]
+    assert first["acknowledged_at"] == acknowledged["acknowledged_at"]
+    assert (second["read_at"] is None, second["acknowledged_at"]) == (False, None)
+    assert (third["read_at"], third["acknowledged_at"]) == (None, None)
+    assert _ids(await _listed(office, circular, "?status=outstanding")) == [read, silent]
+    assert _ids(await _listed(office, circular, "?status=acknowledged")) == [done]
+
+
+async def test_a_unit_that_left_owes_nothing_also_after_it_has_returned(office: Office) -> None:
+    unit = await office.member()
+    circular = await office.issue(acknowledgement_required=True)
+    inbox = office.as_member(unit)
+    assert (await inbox.get("/v1/inbox/counts"))["unacknowledged"] == 1
+    await office.end(unit)
+    await office.member(former=unit)
+    assert (await inbox.get("/v1/inbox/counts"))["unacknowledged"] == 0
+    assert await office.inbox(unit, "?unacknowledged=true") == []
+    (old,) = await office.inbox(unit)
+    assert (old["allowed_actions"], old["is_overdue"]) == (["read"], False)
+    assert _ids(await _listed(office, circular, "?status=outstanding")) == []
+    await office.issue(acknowledgement_required=True)
+    assert (await inbox.get("/v1/inbox/counts"))["unacknowledged"] == 1
+
+
+async def test_the_secretary_sets_the_last_day(office: Office) -> None:
+    await office.member()
+    async with office.database.begin() as work:
+        today = work.today
+    day = today + timedelta(days=40)
+    circular = await office.issue(acknowledge_by=f"{day}")
+    assert (await _listed(office, circular))["acknowledge_by"]["on"] == f"{day}"
+    late = await office.draft(acknowledge_by=f"{today}")
+    answer = await office.secretary.ask("POST", f"{path_of(late)}/issue", headers=if_match(late))
+    assert code_of(answer) == (422, "acknowledge_by_too_early")
+
+
+async def test_the_counts_cover_all_pages(office: Office) -> None:
+    units = [await office.member() for _ in range(3)]
+    circular = await office.issue(acknowledgement_required=True)
+    page = await _listed(office, circular, "?limit=2")
+    assert (page["addressed"], _ids(page)) == (3, units[:2])
+    rest = await _listed(office, circular, f"?limit=2&cursor={page['next_cursor']}")
+    assert (rest["addressed"], _ids(rest), rest["next_cursor"]) == (3, units[2:], None)
+
+
+async def test_addressees_and_their_names_are_fixed_at_issue(office: Office) -> None:
+    stays, leaves = await office.member(), await office.member()
+    circular = await office.issue(acknowledgement_required=True)
+    before = await _listed(office, circular)
+    office.register.change_particulars(stays, name="更名")
+    await office.end(leaves)
+    await office.member()
+    assert await _listed(office, circular) == {**before, "outstanding": 1}
+    assert before["items"][0]["legal_name_zh"].startswith("示例")
+
+
+async def test_the_list_contains_only_the_addressed_members(office: Office) -> None:
+    maker = await office.member("product_maker")
+    venue = await office.member("venue_operator")
+    to_makers = await office.issue(audience=to_sector("product_maker"))
+    to_venue = await office.issue(audience=to_members(venue))
+    assert _ids(await _listed(office, to_makers)) == [maker]
+    assert _ids(await _listed(office, to_venue)) == [venue]
+
+
+async def test_the_list_shows_who_read_a_circular_without_acknowledgement(office: Office) -> None:
+    unit = await office.member()
+    circular = await office.issue()
+    (notice,) = await office.inbox(unit)
+    await office.as_member(unit).post(f"/v1/inbox/{notice['id']}/read")
+    listed = await _listed(office, circular)
+    assert listed["acknowledge_by"] is None
+    assert listed["items"][0]["read_at"] is not None
+
+
+async def test_the_list_stays_complete_while_the_roster_is_rebuilt(office: Office) -> None:
+    await office.member()
+    circular = await office.issue(acknowledgement_required=True)
+    office.register.accede()
+    async with office.database.begin() as work:
+        await enter_changes(work, [tampered(office.register.changes[-1])])
+    assert (await _listed(office, circular))["addressed"] == 1
+    async with office.database.begin() as work:
+        await enter_changes(work, office.register.changes)
+    assert (await _listed(office, circular))["addressed"] == 1
+
+
+async def test_members_are_reminded_three_days_before_the_last_day_and_the_day_after(
+    office: Office,
+) -> None:
+    """Only those that are still members and have not acknowledged it."""
+    silent, done, left = [await office.member() for _ in range(3)]
+    circular = await office.issue(acknowledgement_required=True)
+    await _acknowledge(office, done)
+    await office.end(left)
+    async with office.database.begin() as work:
+        issued_on = work.today
+    last_day = date.fromisoformat((await _listed(office, circular))["acknowledge_by"]["on"])
+    term = (last_day - issued_on).days
+    reminders = []
+    for day in range(1, term + 3):
+        await office.go_to_office_hours(day)
+        reminders += [day - term] * await office.run_timer("remind_to_acknowledge")
+    assert reminders == [-3, 1]
+    bodies = await office.scalar(
+        "SELECT array_agg(body ORDER BY position) FROM outgoing_events WHERE type = :type", type=DUE
+    )
+    assert [json.loads(body)["data"]["members"] for body in bodies] == [[{"member_id": silent}]] * 2
+
+
+async def test_the_secretary_reminds_by_hand_at_most_once_a_day(office: Office) -> None:
+    silent, done = await office.member(), await office.member()
+    circular = await office.issue(acknowledgement_required=True)
+    await _acknowledge(office, done)
+    assert "reminder" in circular["allowed_actions"]
+    reminded = await office.act(circular, "/reminder")
+    (body,) = await office.scalar(
+        "SELECT array_agg(body) FROM outgoing_events WHERE type = :type", type=DUE
+    )
+    event = AcknowledgementDue.model_validate(json.loads(body)["data"])
+    assert [member.member_id for member in event.members] == [silent]
+    async with office.database.begin() as work:
+        announcement = announcement_of(event, work.zone)
+        await give_notice_of_announcement(work, announcement, new_id("evt"), "")
+    path = f"{path_of(reminded)}/reminder"
+    again = await office.secretary.ask("POST", path, headers=if_match(reminded))
+    assert (code_of(again), 0 < int(again.headers["Retry-After"]) <= 24 * 3600) == (
+        (429, "reminded_today"),
+        True,
+    )
+    await office.go_to_office_hours()
+    await office.act(reminded, "/reminder")
+    plain = await office.issue()
+    assert "reminder" not in plain["allowed_actions"]

@@ -1,0 +1,349 @@
+"""Members get their notices as e-mail, once, at the contact address in the register."""
+
+import asyncio
+import re
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from datetime import timedelta
+from email.utils import parseaddr
+from typing import Any
+from urllib.parse import urlsplit
+
+from services.notifications.delivery.store.gauges import GAUGES
+from services.notifications.delivery.usecases.endpoints import enable_unproven_addresses
+from services.notifications.endpoints.store import machine_now
+from services.notifications.mail.outbound import Mailer
+from services.notifications.mail.usecases.notice_mail import NoticeMail
+from services.notifications.workers import Deliverer
+from shared.contracts.membership import BulletinPublished, Contact, ContactsAnnounced
+from shared.kernel.actor import Role
+from shared.kernel.terms import morning_of
+from tests.integration.notifications.conftest import Office
+from tests.integration.notifications.delivery.conftest import settings_of
+from tests.integration.notifications.delivery.owners import CIRCULAR, Owners, owners_of, said
+from tests.support.announcements import announced
+from tests.support.mailbox import Mailbox, mailbox
+from tests.support.suite import SUITE
+
+DISABLE = "UPDATE webhook_endpoints SET status = 'disabled', disabled_reason = 'gone', verified_at = NULL RETURNING id"
+SENDER = "Association <notices@gongyue.example>"
+
+
+@asynccontextmanager
+async def mailing(office: Office) -> AsyncIterator[tuple[Owners, Mailbox]]:
+    """Deliver webhooks and e-mail until the block ends."""
+    await office.go_to_office_hours()
+    async with mailbox() as box, owners_of(office, with_mail=True) as owners:
+        mailer = Mailer(box.url)
+        keyring = settings_of(office).keyring
+        mail = NoticeMail(office.database, mailer, keyring, SENDER, SUITE.public_url)
+        running = asyncio.create_task(Deliverer(office.database, mail, keyring, is_mail=True).run())
+        try:
+            yield owners, box
+        finally:
+            running.cancel()
+            await asyncio.gather(running, return_exceptions=True)
+            mailer.close()
+
+
+async def at(owners: Owners, address: str, unit: str | None = None) -> str:
+    """Announce the contact address of ``unit``, by default a new member. Returns the member's id."""
+    unit = unit or await owners.office.member()
+    contact = Contact(member_id=unit, email=address)
+    await owners.announce(ContactsAnnounced(contacts_id="con_1", contacts=[contact]))
+    return unit
+
+
+async def test_email_of_the_night_waits_for_the_morning_and_webhooks_do_not(office: Office) -> None:
+    async with mailing(office) as (owners, box):
+        unit = await at(owners, "a@unit.example")
+        await owners.endpoint(unit)
+        async with office.database.begin() as work:
+            two = morning_of(work.today + timedelta(days=1), work.zone) - timedelta(hours=7)
+            span = two - await machine_now(work)
+        await office.advance(span)
+        await office.issue()
+        await owners.idle()
+        assert [said(request)["type"] for request in owners.receiver.received][-1] == CIRCULAR
+        assert box.received == []
+        waits = await office.scalar(
+            "SELECT max(next_attempt_at) - clock_timestamp() FROM webhook_deliveries"
+        )
+        assert timedelta(hours=6, minutes=50) < waits < timedelta(hours=7)
+
+
+async def test_a_notice_arrives_once_as_text_and_html(office: Office) -> None:
+    async with mailing(office) as (owners, box):
+        await at(owners, "a@unit.example")
+        circular = await office.issue()
+        await owners.idle()
+        (email,) = box.to("a@unit.example")
+        assert email["Subject"] == f"{circular['number']} {circular['title']['zh']}"
+        assert email["From"] == SENDER
+        assert email["List-Unsubscribe"] is None
+        text, html = (part.get_content() for part in email.iter_parts())
+        (notice,) = (await office.secretary.get("/v1/notices"))["items"]
+        path = f"/v1/notices/{notice['id']}/addressees"
+        (addressee,) = (await office.secretary.get(path))["items"]
+        assert (addressee["email_at"] is None, addressee["webhook_at"]) == (False, None)
+        file = await office.secretary.ask("GET", path, headers={"Accept": "text/csv"}, expect=200)
+        assert file.text.splitlines()[1].split(",")[0] == addressee["member_id"]
+        async with office.database.begin() as work:
+            issued = f"Issued on: {work.today}"
+        for wording in (circular["title"]["zh"], circular["body"]["zh"], issued, "/zh/inbox/ntc_"):
+            assert wording in text
+            assert wording in html
+
+
+async def test_email_has_the_name_that_the_association_had_when_it_issued_the_notice(
+    office: Office,
+) -> None:
+    async with mailing(office) as (owners, box):
+        await at(owners, "a@unit.example")
+        for name in ("旧协会", "新协会"):
+            await office.secretary.put("/v1/association", {"name_zh": name})
+            await office.issue()
+        await office.secretary.put("/v1/association", {"name_zh": "以后的协会"})
+        await owners.idle()
+        assert {str(email["From"]) for email in box.received} == {
+            f"{name} <notices@gongyue.example>" for name in ("旧协会", "新协会")
+        }
+
+
+async def test_email_to_an_address_of_two_units_says_for_which_it_is(office: Office) -> None:
+    async with mailing(office) as (owners, box):
+        units = [await at(owners, "group@unit.example") for _ in range(2)]
+        await at(owners, "alone@unit.example")
+        circular = await office.issue()
+        await owners.idle()
+        title = f"{circular['number']} {circular['title']['zh']}"
+        assert {email["Subject"] for email in box.to("group@unit.example")} == {
+            f"{title}（示例{unit[-4:]}公司）" for unit in units
+        }
+        (email,) = box.to("alone@unit.example")
+        assert email["Subject"] == title
+
+
+async def test_a_refused_address_is_disabled_until_it_is_enabled_or_replaced(
+    office: Office,
+) -> None:
+    """Its owner gets a notice about it. The register determines everything else about the address."""
+    async with mailing(office) as (owners, box):
+        box.refusals["gone@unit.example"] = "550 5.1.1 No such mailbox"
+        unit = await at(owners, "gone@unit.example")
+        await office.issue()
+        (address,) = (await owners.of(unit).get("/v1/webhook-endpoints"))["items"]
+        seen = await owners.until(unit, address, status="disabled")
+        assert (seen["disabled_reason"], seen["allowed_actions"]) == ("gone", ["enabling"])
+        (delivery,) = await owners.log(unit, address)
+        assert (delivery["status"], delivery["last_status_code"]) == ("failed", 550)
+        path = f"/v1/webhook-endpoints/{address['id']}"
+        for method, route, body in (
+            ("POST", f"{path}/secret-rotation", None),
+            ("PATCH", path, {"description": "x"}),
+            ("DELETE", path, None),
+        ):
+            refused = await owners.of(unit).ask(method, route, body, headers={"If-Match": "*"})
+            assert refused.json()["code"] == "not_allowed_now"
+        event = await office.scalar(
+            "SELECT CAST(body AS json) -> 'data' ->> 'is_mail' FROM outgoing_events"
+            " WHERE type = 'notifications.endpoint.disabled.v1'"
+        )
+        assert event == "true"
+        operator = office.app.as_("operator", Role.OPERATOR)
+        (failing,) = (await operator.get("/v1/receivers?failing=true"))["items"]
+        assert (failing["channel"], failing["failed"], failing["success_rate"]) == ("email", 1, 0)
+        assert failing["last_refusal"] == "550 5.1.1 No such mailbox"
+        box.refusals.clear()
+        secretary, receiver = office.secretary, f"/v1/receivers/{address['id']}"
+        assert (await secretary.get(receiver))["allowed_actions"] == ["enabling"]
+        enabled = await secretary.post(f"{receiver}/enabling")
+        assert (enabled["status"], enabled["last_refusal"]) == ("active", None)
+        assert enabled["failing_since"] is None
+        await secretary.post(f"{receiver}/enabling", expect=409)
+        await office.scalar(DISABLE)
+        assert (await owners.of(unit).post(f"{path}/enabling"))["status"] == "active"
+        await at(owners, "new@unit.example", unit)
+        await office.issue()
+        await owners.idle()
+        assert len(box.to("new@unit.example")) == 1
+
+
+async def test_a_member_mutes_optional_categories_by_channel(office: Office) -> None:
+    """Also by the link in the e-mail, as mail programs do it (RFC 8058)."""
+    async with mailing(office) as (owners, box):
+        unit = await at(owners, "a@unit.example")
+        member = owners.of(unit)
+        await owners.announce(announced(BulletinPublished, number=1))
+        await owners.idle()
+        (email,) = box.to("a@unit.example")
+        assert email["List-Unsubscribe-Post"] == "List-Unsubscribe=One-Click"
+        link = urlsplit(email["List-Unsubscribe"].strip("<>")).path
+        response = await office.app.http.post(link, data={"List-Unsubscribe": "One-Click"})
+        assert response.status_code == 204
+        await office.app.public.post(f"{link[:-4]}AAA=", expect=404)
+        assert (await member.get("/v1/inbox/muted"))["email"] == ["register"]
+        await owners.announce(announced(BulletinPublished, number=2))
+        await owners.idle()
+        assert len(box.received) == 1
+        assert len((await member.get("/v1/inbox"))["items"]) == 2
+        await member.ask("PUT", "/v1/inbox/muted", {"inbox": ["register"], "email": []})
+        assert (await member.get("/v1/inbox"))["items"] == []
+        assert (await member.get("/v1/inbox/counts"))["unread"] == 0
+        assert len((await member.get("/v1/inbox?category=register"))["items"]) == 2
+        await member.ask(
+            "PUT", "/v1/inbox/muted", {"inbox": ["regulation"], "email": []}, expect=422
+        )
+
+
+async def test_a_person_who_opens_the_link_to_unsubscribe_gets_a_page_with_a_button(
+    office: Office,
+) -> None:
+    """Programs that scan e-mail open all links, so only the button has an effect."""
+    async with mailing(office) as (owners, box):
+        unit = await at(owners, "a@unit.example")
+        await owners.announce(announced(BulletinPublished, number=1))
+        await owners.idle()
+        link = urlsplit(box.received[0]["List-Unsubscribe"].strip("<>")).path
+        http, muted = office.app.http, "/v1/inbox/muted"
+        page = await http.get(link)
+        assert page.headers["content-type"] == "text/html; charset=utf-8"
+        assert "成员加入和退出" in page.text
+        assert "members that join or leave" in page.text
+        assert (await owners.of(unit).get(muted))["email"] == []
+        (button,) = re.findall('action="([^"]+)"', page.text)
+        for _ in range(2):
+            assert "You have unsubscribed" in (await http.post(button)).text
+        assert (await owners.of(unit).get(muted))["email"] == ["register"]
+        office.register.end(unit)
+        await owners.register_says()
+        for answer in (await http.get(link), await http.post(button)):
+            assert answer.status_code == 200
+        cut = await http.get(link[:-9])
+        assert (cut.status_code, "This link does not work" in cut.text) == (404, True)
+
+
+BOUNCE = b"""\
+From: MAILER-DAEMON@mail.test
+MIME-Version: 1.0
+Content-Type: multipart/report; report-type=delivery-status; boundary=x
+
+--x
+Content-Type: text/plain
+
+No such mailbox.
+
+--x
+Content-Type: message/delivery-status
+
+Reporting-MTA: dns; mail.test
+
+Final-Recipient: rfc822; a@unit.example
+Action: failed
+Status: 5.1.1
+
+Final-Recipient: rfc822; b@unit.example
+Action: delayed
+Status: 4.2.2
+
+Final-Recipient: rfc822; c@unit.example
+Action: failed
+Status: 5.7.1
+Diagnostic-Code: smtp; 550 5.7.1 <c@unit.example>: sender is on a block list
+
+--x--
+"""
+
+
+async def test_an_address_whose_email_comes_back_is_disabled_if_it_does_not_exist(
+    office: Office,
+) -> None:
+    async with mailing(office) as (owners, _):
+        units = [await at(owners, f"{name}@unit.example") for name in "abc"]
+        operator = office.app.as_("operator", Role.OPERATOR)
+        await operator.ask("POST", "/v1/receivers/bounces", content=BOUNCE, expect=204)
+        found = [(await owners.of(unit).get("/v1/webhook-endpoints"))["items"] for unit in units]
+        assert [endpoint["status"] for (endpoint,) in found] == ["disabled", "active", "active"]
+        assert await refused_by_unit(office) == {
+            units[0]: "5.1.1",
+            units[2]: "5.7.1 smtp; 550 5.7.1 <…>: sender is on a block list",
+        }
+
+
+async def test_addresses_that_the_first_release_disabled_get_their_email_again(
+    office: Office,
+) -> None:
+    """It did not record why. Addresses that are known not to exist stay disabled."""
+    async with mailing(office) as (owners, box):
+        box.refusals["gone@unit.example"] = "550 5.1.1 No such mailbox"
+        await at(owners, "a@unit.example")
+        await office.scalar(DISABLE)
+        await at(owners, "gone@unit.example")
+        await office.issue()
+        await owners.idle()
+        assert box.received == []
+        async with office.database.begin() as work:
+            assert await enable_unproven_addresses(work) == 1
+        await office.issue()
+        await owners.idle()
+        assert len(box.to("a@unit.example")) == 1
+        async with office.database.begin() as work:
+            assert await enable_unproven_addresses(work) == 0
+
+
+async def refused_by_unit(office: Office) -> dict[str, str]:
+    """What mail servers said about the latest e-mail to each member, if they did not take it."""
+    found = await office.scalar(
+        "SELECT json_object_agg(member_id, refusal) FROM webhook_queues AS q"
+        " JOIN webhook_endpoints AS e ON e.id = q.endpoint_id WHERE refusal IS NOT NULL"
+    )
+    return dict(found or {})
+
+
+async def test_other_refusals_disable_no_address_and_the_email_is_sent_later(
+    office: Office,
+) -> None:
+    """Also if they last longer than the five days after which a webhook endpoint is disabled."""
+    async with mailing(office) as (owners, box):
+        unit = await at(owners, "a@unit.example")
+        sender = parseaddr(SENDER)[1]
+        await office.issue()
+        await owners.idle()
+        for where in (sender, "a@unit.example", "DATA"):
+            box.refusals = {where: "550 5.7.1 Relay access denied"}
+            await office.issue()
+            await owners.idle()
+            await office.scalar(
+                "UPDATE webhook_queues SET failing_since = now() - interval '6 days' RETURNING true"
+            )
+        await owners.make_due()
+        (address,) = (await owners.of(unit).get("/v1/webhook-endpoints"))["items"]
+        assert address["status"] == "active"
+        assert await refused_by_unit(office) == {unit: "550 5.7.1 Relay access denied"}
+        assert await mail_refused(office) == 1
+        box.refusals = {}
+        await owners.make_due()
+        assert len(box.received) == 4
+        assert await mail_refused(office) == 0
+
+
+async def test_a_daily_limit_uses_up_no_attempts_and_marks_no_address(office: Office) -> None:
+    async with mailing(office) as (owners, box):
+        await at(owners, "a@unit.example")
+        box.refusals["a@unit.example"] = "550 Account suspended: daily limit"
+        await office.issue()
+        await owners.idle()
+        for _ in range(11):
+            await owners.make_due()
+        assert await office.scalar("SELECT fault FROM mailbox_faults") == "limit"
+        assert await office.scalar("SELECT count(*) FROM missing_contacts") == 0
+        for refusals in ({"a@unit.example": "450 Greylisted"}, {}):
+            box.refusals = refusals
+            await owners.make_due()
+        assert len(box.received) == 1
+        assert await office.scalar("SELECT count(*) FROM mailbox_faults") == 0
+
+
+async def mail_refused(office: Office) -> Any:
+    async with office.database.read() as reading:
+        return await reading.value(GAUGES["mail_refused"][1])

@@ -1,0 +1,389 @@
+"""Each representative reads, and gets by e-mail, what the mandate covers."""
+
+import asyncio
+from collections.abc import AsyncIterator
+from datetime import timedelta
+from functools import partial
+from urllib.parse import urlsplit
+
+import pytest
+from pydantic import SecretStr
+
+from services.notifications.endpoints.store import machine_now
+from services.notifications.service import notifications
+from services.notifications.settings import NotificationsSettings
+from shared.contracts.amendments import ProposalOpened, ProposalSubmitted
+from shared.contracts.base import Event, envelope
+from shared.contracts.cases import MatterUpdated
+from shared.contracts.membership import (
+    Contact,
+    ContactsAnnounced,
+    LegalRepresentativeActed,
+    MandateExpiring,
+    MandateExpiryReported,
+    MandateKind,
+    MemberRecordChanged,
+    OfficeHandedOver,
+)
+from shared.db.migrations import downgrade, upgrade
+from shared.kernel.actor import Role, Scope
+from shared.kernel.ids import least_id, new_id
+from shared.kernel.terms import morning_of
+from shared.service import Service
+from tests.integration.notifications.conftest import Office
+from tests.integration.notifications.delivery.owners import CIRCULAR, IDLE
+from tests.integration.notifications.mail.test_mandate_and_officer_emails import failures, named
+from tests.support.announcements import announced
+from tests.support.eventually import eventually
+from tests.support.keeping import keeping
+from tests.support.mailbox import Mailbox, mailbox
+from tests.support.parts import hear
+from tests.support.suite import SUITE
+
+SCOPES = {
+    "boss": [Scope.ALL],
+    "lawyer": [Scope.CASES],
+    "clerk": [Scope.CIRCULARS],
+    "voter": [Scope.VOTE],
+    "both": [Scope.VOTE, Scope.CASES],
+}
+CASE, BALLOT, RECORD = MatterUpdated.type, ProposalOpened.type, MemberRecordChanged.type
+COVERED = {
+    "boss": {CIRCULAR, CASE, BALLOT, RECORD},
+    "lawyer": {CASE},
+    "clerk": {CIRCULAR},
+    "voter": {BALLOT},
+    "both": {BALLOT, CASE},
+}
+
+
+class Unit:
+    """A member whose people sign in by e-mail, and the mail server."""
+
+    def __init__(self, office: Office, box: Mailbox) -> None:
+        self.office, self.box, self.register = office, box, office.register
+        self.id = self.register.accede()
+        self.mandates = {
+            name: self.register.appoint(self.id, named(f"{name}@unit.example"), *scopes)
+            for name, scopes in SCOPES.items()
+        }
+        system = named("system@unit.example")
+        self.register.appoint(self.id, system, Scope.CIRCULARS, kind=MandateKind.MACHINE)
+        self._told, self._sequences = 0, dict[str, int]()
+
+    async def hears(self, *events: Event) -> None:
+        """Let notifications handle ``events``, and then the new changes of the register."""
+        changes, self._told = self.register.changes[self._told :], self.register.version
+        for event in (*events, *changes):
+            sequence = self._sequences[event.aggregate_id] = (
+                self._sequences.get(event.aggregate_id, 0) + 1
+            )
+            made = envelope(event, id=new_id("evt"), sequence=sequence, time=self.register.now)
+            await hear(self.office.database, self.office.service.reactions, [made])
+
+    async def has_contact(self, address: str) -> None:
+        contacts = [Contact(member_id=self.id, email=address)]
+        await self.hears(ContactsAnnounced(contacts_id="con_1", contacts=contacts))
+
+    async def gets_all_kinds(self) -> None:
+        await self.office.issue()
+        await self.hears(
+            *(announced(t, self.id) for t in (MatterUpdated, ProposalOpened, MemberRecordChanged))
+        )
+
+    async def inbox(self, name: str) -> dict[str, str]:
+        """The kinds of the notices that a person reads, by id."""
+        page = await self.office.app.as_(f"{name}@unit.example").get("/v1/inbox")
+        return {item["id"]: item["kind"] for item in page["items"]}
+
+    async def waits(self) -> None:
+        """Wait until the workers have done all that is due."""
+        await eventually(lambda: self.office.scalar(IDLE))
+
+    async def mail(self) -> dict[str, list[str]]:
+        """Send what is due. Returns the kinds of all notices that have arrived by e-mail, by addressee."""
+        await self.waits()
+        await self.office.run_timer("send_letters")
+        kinds, found = await self.inbox("system"), dict[str, list[str]]()
+        for email in self.box.received:
+            text, _ = (part.get_content() for part in email.iter_parts())
+            if kind := kinds.get(text.partition("/zh/inbox/")[2].partition("\n")[0].strip()):
+                found.setdefault(str(email["To"]).partition("@")[0].lower(), []).append(kind)
+        return {name: sorted(some) for name, some in found.items()}
+
+    async def goes_to_the_night(self) -> None:
+        async with self.office.database.begin() as work:
+            two = morning_of(work.today + timedelta(days=1), work.zone) - timedelta(hours=7)
+            span = two - await machine_now(work)
+        await self.office.advance(span)
+
+
+@pytest.fixture
+async def box() -> AsyncIterator[Mailbox]:
+    async with mailbox() as box:
+        yield box
+
+
+@pytest.fixture
+async def unit(office: Office, box: Mailbox) -> AsyncIterator[Unit]:
+    """In office hours, with the workers of the service. Everybody has had the e-mail about the mandate."""
+    await office.go_to_office_hours()
+    unit = Unit(office, box)
+    await unit.hears()
+    await office.run_timer("send_letters")
+    box.received.clear()
+    async with keeping(*(partial(w.run, office.database) for w in office.service.workers)):
+        yield unit
+
+
+@pytest.fixture
+def service(service: Service, box: Mailbox) -> Service:
+    """Notifications with a mail server, where an address names a person."""
+    settings = NotificationsSettings(
+        database_url=service.settings.database_url,
+        smtp_url=SecretStr(box.url),
+        mail_from="Association <office@association.example>",
+    )
+    return notifications(settings, SUITE.model_copy(update={"subject_claim": "email"}))
+
+
+async def test_each_reads_and_gets_what_the_mandate_covers_and_nothing_else(unit: Unit) -> None:
+    await unit.has_contact("office@unit.example")
+    await unit.gets_all_kinds()
+    everything = await unit.inbox("system")
+    assert set(everything.values()) == COVERED["boss"], "its webhooks lead to all of them"
+    for name, kinds in COVERED.items():
+        person = unit.office.app.as_(f"{name}@unit.example")
+        assert set((await unit.inbox(name)).values()) == kinds
+        assert (await person.get("/v1/inbox/counts"))["unread"] == len(kinds)
+        for id, kind in everything.items():
+            for path in (f"/v1/inbox/{id}", f"/v1/inbox/{id}/original"):
+                await person.ask("GET", path, expect=200 if kind in kinds else 404)
+    expected = {**COVERED, "office": COVERED["boss"]}
+    assert await unit.mail() == {name: sorted(kinds) for name, kinds in expected.items()}
+    (email,) = unit.box.to("lawyer@unit.example")
+    assert str(email["Subject"]).endswith(f"（示例{unit.id[-4:]}公司）")
+
+    await unit.office.app.as_("clerk@unit.example").post("/v1/inbox/read")
+    assert (await unit.office.app.as_("lawyer@unit.example").get("/v1/inbox/counts"))["unread"] == 1
+
+
+@pytest.mark.parametrize("contact", ["Boss", "clerk", "lawyer"])
+async def test_who_is_also_the_contact_address_gets_the_same_and_once(
+    unit: Unit, contact: str
+) -> None:
+    await unit.has_contact(f"{contact}@unit.example")
+    await unit.gets_all_kinds()
+    assert await unit.mail() == {name: sorted(kinds) for name, kinds in COVERED.items()}
+    (notice,) = (await unit.office.secretary.get(f"/v1/notices?kind={CIRCULAR}"))["items"]
+    (reached,) = (await unit.office.secretary.get(f"/v1/notices/{notice['id']}/addressees"))[
+        "items"
+    ]
+    assert reached["email_at"] is not None
+
+
+async def test_the_contact_address_gets_what_no_other_address_would(unit: Unit) -> None:
+    for name in ("boss", "lawyer", "both"):
+        unit.register.remove(unit.id, unit.mandates[name])
+    await unit.has_contact("clerk@unit.example")
+    await unit.hears(announced(MatterUpdated, unit.id))
+    assert await unit.mail() == {"clerk": [CASE]}
+
+
+async def test_the_legal_representative_hears_at_once_that_a_colleague_took_the_unit_out(
+    unit: Unit,
+) -> None:
+    unit.register.appoint(unit.id, named("colleague@unit.example"))
+    await unit.has_contact("colleague@unit.example")
+    await unit.goes_to_the_night()
+    unit.register.end(unit.id)
+    await unit.hears(announced(MemberRecordChanged, unit.id, changes=["withdrawal"]))
+    assert await unit.mail() == {"boss": [RECORD], "colleague": [RECORD]}
+    (email,) = unit.box.to("boss@unit.example")
+    assert "the withdrawal from the convention" in next(email.iter_parts()).get_content()
+
+
+async def test_who_loses_the_mandate_in_the_night_gets_nothing_in_the_morning(unit: Unit) -> None:
+    await unit.goes_to_the_night()
+    await unit.hears(announced(MatterUpdated, unit.id))
+    assert await unit.mail() == {}
+    unit.register.remove(unit.id, unit.mandates["lawyer"])
+    await unit.hears()
+    await unit.office.go_to_office_hours(4)
+    assert await unit.mail() == {"boss": [CASE], "both": [CASE]}
+
+
+async def test_a_mandate_of_an_earlier_membership_covers_nothing_in_the_next(unit: Unit) -> None:
+    unit.register.end(unit.id)
+    unit.register.accede(unit.id)
+    unit.register.appoint(unit.id, named("boss@unit.example"), Scope.VOTE)
+    system = named("system@unit.example")
+    unit.register.appoint(unit.id, system, Scope.CIRCULARS, kind=MandateKind.MACHINE)
+    await unit.hears()
+    await unit.gets_all_kinds()
+    assert set((await unit.inbox("boss")).values()) == {BALLOT}
+    assert await unit.inbox("lawyer") == {}
+    assert await unit.mail() == {"boss": [BALLOT]}
+
+
+async def test_a_person_unsubscribes_for_nobody_else_and_the_unit_can_undo_it(unit: Unit) -> None:
+    async def counts() -> dict[str, int]:
+        await unit.hears(announced(ProposalSubmitted, unit.id))
+        return {name: len(kinds) for name, kinds in (await unit.mail()).items()}
+
+    await counts()
+    (email,) = unit.box.to("voter@unit.example")
+    link = urlsplit(str(email["List-Unsubscribe"]).strip("<>")).path
+    assert all(link in part.get_content() for part in email.iter_parts())
+    await unit.office.app.public.ask("POST", link, expect=204)
+    assert await counts() == {"boss": 2, "both": 2, "voter": 1}
+    boss = unit.office.app.as_("boss@unit.example")
+    await boss.ask("PUT", "/v1/inbox/muted", {"inbox": [], "email": []}, expect=200)
+    assert await counts() == {"boss": 3, "both": 3, "voter": 2}
+    await boss.ask("PUT", "/v1/inbox/muted", {"inbox": [], "email": ["proposal"]}, expect=200)
+    assert await counts() == {"boss": 3, "both": 3, "voter": 2}
+
+
+async def test_all_with_full_powers_read_what_the_legal_representative_did(unit: Unit) -> None:
+    kinds = (LegalRepresentativeActed, OfficeHandedOver)
+    await unit.hears(*(announced(kind, unit.id) for kind in kinds))
+    unit.register.appoint(unit.id, named("heir@unit.example"), Scope.ALL)
+    await unit.hears()
+    for name in ("boss", "heir"):
+        assert set((await unit.inbox(name)).values()) >= {kind.type for kind in kinds}
+    assert await unit.inbox("voter") == {}
+
+
+async def test_holder_unit_and_registrars_hear_that_a_mandate_runs_out(unit: Unit) -> None:
+    office, until = unit.office, unit.register.now + timedelta(days=14)
+    id = unit.register.appoint(unit.id, named("agent@unit.example"), Scope.VOTE, until=until)
+    await unit.hears()
+    await office.run_timer("send_letters")
+
+    async def announce(*, is_over: bool) -> None:
+        about = {"representative_id": id, "valid_until": until, "is_over": is_over}
+        await unit.hears(
+            *(announced(t, unit.id, **about) for t in (MandateExpiring, MandateExpiryReported))
+        )
+
+    kind = MandateExpiring.type
+    await announce(is_over=False)
+    assert list((await unit.inbox("agent")).values()) == [kind]
+    (notice,) = (await office.app.as_("agent@unit.example").get("/v1/inbox"))["items"]
+    assert notice["title"]["zh"].startswith("李敏的代表授权将于")
+    assert await unit.inbox("voter") == {}
+    assert await unit.mail() == {"agent": [kind], "boss": [kind]}
+    await office.go_to_office_hours(15)
+    await announce(is_over=True)
+    await unit.waits()
+    await office.go_to_office_hours(25)
+    assert await unit.mail() == {"agent": [kind], "boss": [kind, kind]}
+    given, _, ended = unit.box.to("agent@unit.example")
+    assert "The mandate runs out on" in next(given.iter_parts()).get_content()
+    assert str(ended["Subject"]).startswith("您不再代表")
+    notices = (await office.app.as_("registrar", Role.REGISTRAR).get("/v1/inbox"))["items"]
+    titles = [notice["title"]["en"].partition(":")[0] for notice in notices]
+    assert titles == ["A mandate has run out", "A mandate runs out"]
+
+
+async def test_the_registrars_hear_once_of_an_address_that_has_ceased(unit: Unit) -> None:
+    unit.box.refusals["clerk@unit.example"] = "550 5.1.1 No such mailbox"
+    for _ in range(2):
+        await unit.office.issue()
+        await unit.mail()
+    assert await failures(unit.office) == 1
+
+
+@pytest.mark.parametrize("way", ["upgrade", "way back"])
+async def test_a_system_that_an_earlier_release_has_heard_of_reads_on(
+    office: Office, box: Mailbox, way: str
+) -> None:
+    unit = Unit(office, box)
+    await unit.hears()
+    await unit.hears(announced(MatterUpdated, unit.id))
+    if way == "upgrade":
+        url = office.service.settings.database_url.get_secret_value()
+        await asyncio.to_thread(downgrade, url, office.service.migrations, "0018")
+        await asyncio.to_thread(upgrade, url, office.service.migrations)
+    else:
+        await office.execute("DELETE FROM machine_mandates")
+        await office.execute("UPDATE incoming_events SET is_understood = NULL")
+        assert await office.run_timer("note_missed_machines") == 1
+    assert list((await unit.inbox("system")).values()) == [CASE]
+    assert await unit.inbox("clerk") == {}
+
+
+async def test_a_unit_that_left_years_ago_hears_of_its_case_that_has_waited(unit: Unit) -> None:
+    unit.register.end(unit.id)
+    await unit.hears()
+    await unit.office.go_to_office_hours(800)
+    unit.register.now += timedelta(days=800)
+    await unit.office.app.as_("lawyer@unit.example").get("/v1/inbox", expect=404)
+    await unit.hears(announced(MatterUpdated, unit.id))
+    await unit.office.go_to_office_hours(804)
+    assert await unit.mail() == {"boss": [CASE], "lawyer": [CASE], "both": [CASE]}
+
+
+@pytest.mark.parametrize(("contact", "letters"), [("office", 1), ("lawyer", 1), ("clerk", 0)])
+async def test_the_last_contact_address_hears_of_a_case_once_unless_it_is_for_others(
+    unit: Unit, contact: str, letters: int
+) -> None:
+    await unit.has_contact(f"{contact}@unit.example")
+    unit.register.end(unit.id)
+    await unit.hears()
+    await unit.mail()
+    unit.box.received.clear()
+    await unit.hears(announced(MatterUpdated, unit.id))
+    await unit.office.go_to_office_hours(4)
+    await unit.mail()
+    assert len(unit.box.to(f"{contact}@unit.example")) == letters
+
+
+async def test_after_the_alarm_about_a_withdrawal_one_letter_says_how_it_ended(unit: Unit) -> None:
+    async def letters_after(*changes: str) -> int:
+        await unit.hears(*(announced(MemberRecordChanged, unit.id, changes=[c]) for c in changes))
+        return len((await unit.mail())["boss"])
+
+    again = ["withdrawal_retraction", "withdrawal"] * 2
+    assert await letters_after("withdrawal") == 1
+    assert await letters_after(*again, "withdrawal_retraction") == 1
+    assert await letters_after("contact") == 2, "another change neither waits nor replaces it"
+    await unit.office.go_to_office_hours(2)
+    assert await letters_after() == 3
+    text, _ = (part.get_content() for part in unit.box.received[-1].iter_parts())
+    assert "the withdrawal was taken back" in text
+
+
+@pytest.mark.parametrize(("contact", "notices"), [(None, 1), ("gone", 1), ("office", 0)])
+async def test_the_registrars_hear_of_news_that_does_not_reach_a_unit_that_has_left(
+    unit: Unit, contact: str | None, notices: int
+) -> None:
+    if contact:
+        await unit.has_contact(f"{contact}@unit.example")
+    unit.register.end(unit.id)
+    await unit.hears()
+    await unit.mail()
+    unit.box.refusals["gone@unit.example"] = "550 5.1.1 Unknown"
+    await unit.hears(announced(MatterUpdated, unit.id))
+    await unit.office.go_to_office_hours(4)
+    await unit.mail()
+    assert notices == await unit.office.scalar(
+        "SELECT count(*) FROM outgoing_events WHERE type = :type AND aggregate_id = :unit",
+        type="notifications.former_unit.unreachable.v1",
+        unit=unit.id,
+    )
+
+
+async def test_old_news_that_is_handled_again_is_not_sent_to_the_last_address(unit: Unit) -> None:
+    await unit.has_contact("office@unit.example")
+    unit.register.end(unit.id)
+    await unit.hears()
+    await unit.mail()
+    unit.box.received.clear()
+    long_ago = unit.register.now - timedelta(days=200)
+    news = announced(MatterUpdated, unit.id)
+    made = envelope(news, id=least_id("evt", long_ago), sequence=1, time=long_ago)
+    await hear(unit.office.database, unit.office.service.reactions, [made])
+    await unit.office.go_to_office_hours(4)
+    await unit.mail()
+    assert unit.box.to("office@unit.example") == []

@@ -1,0 +1,58 @@
+"""What each refusal of a real mail server means: only some say that the address does not exist."""
+
+import pytest
+
+from services.notifications.mail.outbound import Mailer
+from services.notifications.notices.domain.attempt import AttemptOutcome
+from tests.support.mailbox import mailbox
+
+SENDER, RECIPIENT = "notices@gongyue.example", "a@unit.example"
+EMAIL = f"To: {RECIPIENT}\r\nMessage-ID: <1@gongyue.example>\r\n\r\nx\r\n".encode()
+GONE, REFUSED = AttemptOutcome.GONE, AttemptOutcome.REFUSED
+
+
+@pytest.mark.parametrize(
+    ("where", "answer", "outcome"),
+    [
+        (SENDER, "550 5.7.1 Sender not allowed", REFUSED),
+        (SENDER, "550 5.1.1 Unknown sender", REFUSED),
+        (SENDER, "530 5.7.0 Authentication required", REFUSED),
+        (RECIPIENT, "554 5.7.1 Relay access denied", REFUSED),
+        (RECIPIENT, "550 5.7.1 Your server is on a block list", REFUSED),
+        (RECIPIENT, "552 5.2.2 Mailbox full", REFUSED),
+        (RECIPIENT, "550 Requested action not taken", REFUSED),
+        (RECIPIENT, "450 5.1.1 Try later", REFUSED),
+        ("DATA", "552 5.3.4 Message too large", REFUSED),
+        ("DATA", "554 5.7.1 Looks like spam", REFUSED),
+        (RECIPIENT, "550 5.1.1 <a@unit.example> unknown", GONE),
+        (RECIPIENT, "556 5.1.10 The domain takes no e-mail", GONE),
+        (RECIPIENT, "550 5.2.1 Mailbox disabled", GONE),
+        ("DATA", "550 5.1.1 Unknown", GONE),
+    ],
+)
+async def test_a_refusal_means_that_an_address_is_gone_only_if_it_says_so(
+    where: str, answer: str, outcome: AttemptOutcome
+) -> None:
+    async with mailbox() as box:
+        mailer = Mailer(box.url)
+        box.refusals = {where: answer}
+        refused = await mailer.send(SENDER, RECIPIENT, EMAIL)
+        box.refusals = {}
+        taken = await mailer.send(SENDER, RECIPIENT, EMAIL)
+        mailer.close()
+    code, _, words = answer.partition(" ")
+    assert (refused.outcome, refused.status) == (outcome, int(code))
+    assert refused.body.decode() == words.replace(RECIPIENT, "…")
+    assert taken.outcome is AttemptOutcome.DELIVERED
+
+
+@pytest.mark.parametrize(("where", "is_missing"), [(SENDER, False), (RECIPIENT, True)])
+async def test_words_without_a_code_are_about_the_recipient_only_if_it_was_refused(
+    where: str, is_missing: bool
+) -> None:
+    async with mailbox() as box:
+        mailer = Mailer(box.url)
+        box.refusals = {where: "550 User not found"}
+        answer = await mailer.send(SENDER, RECIPIENT, EMAIL)
+        mailer.close()
+    assert (answer.outcome, answer.is_missing) == (REFUSED, is_missing)

@@ -1,0 +1,337 @@
+"""Events of the amendments and membership services become notices in the members' inboxes."""
+
+import hashlib
+from datetime import datetime, timedelta
+from typing import Any
+from xml.etree import ElementTree
+
+import pytest
+from sqlalchemy import text
+
+from deploy.demo.caller import Caller
+from shared.contracts.amendments import (
+    ConventionPromulgated,
+    InterpretationIssued,
+    ProposalCalled,
+    ProposalDecided,
+    ProposalExtended,
+    ProposalOpened,
+    ProposalPromulgationDue,
+    ProposalReminderDue,
+    ProposalVotesCast,
+)
+from shared.contracts.base import Envelope, Event, envelope
+from shared.contracts.membership import BulletinPublished, MemberClaimCodeIssued
+from shared.kernel.actor import Role, Scope
+from shared.kernel.ids import new_id
+from tests.integration.notifications.conftest import Office
+from tests.support.announcements import ANNOUNCED, TO_ALL, TO_OFFICERS, TO_ONE_UNIT, announced
+from tests.support.parts import hear
+
+ATOM = "{http://www.w3.org/2005/Atom}"
+
+
+class Amendments:
+    """Publishes events to notifications, with consecutive sequence numbers for each aggregate."""
+
+    def __init__(self, office: Office) -> None:
+        self.office = office
+        self._sequences: dict[str, int] = {}
+
+    def next(self, event: Event) -> Envelope:
+        """Wrap an event in an envelope with the next sequence number of its aggregate."""
+        sequence = self._sequences[event.aggregate_id] = (
+            self._sequences.get(event.aggregate_id, 0) + 1
+        )
+        return envelope(event, id=new_id("evt"), sequence=sequence, time=self.office.register.now)
+
+    async def announce(self, *events: Event) -> None:
+        """Publish events together, and handle those that need not wait."""
+        await self.deliver(*map(self.next, events))
+
+    async def deliver(self, *envelopes: Envelope) -> None:
+        """Deliver envelopes unchanged, so that a test can repeat or reorder them."""
+        await hear(self.office.database, self.office.service.reactions, envelopes)
+
+    async def try_again(self) -> None:
+        """End the backoff of all waiting events and handle them again."""
+        async with self.office.database.begin() as work:
+            await work.run(text("UPDATE incoming_events SET next_attempt_at = now()"))
+        await self.deliver()
+
+
+@pytest.fixture
+def publisher(office: Office) -> Amendments:
+    """Publishes events to the service under test."""
+    return Amendments(office)
+
+
+async def kinds_in(office: Office, unit: str) -> list[str]:
+    """The kinds of the notices in a unit's inbox, latest first."""
+    return [item["kind"] for item in await office.inbox(unit)]
+
+
+async def forget_events(office: Office) -> None:
+    """Delete the handled events, as it happens after 400 days."""
+    async with office.database.begin() as work:
+        await work.run(text("DELETE FROM incoming_events"))
+
+
+async def status_of_events(office: Office) -> Any:
+    return await office.scalar(
+        "SELECT min(status || ' ' || coalesce(last_error, '')) FROM incoming_events"
+    )
+
+
+async def test_the_feed_has_only_what_is_public(office: Office, publisher: Amendments) -> None:
+    await office.member()
+    empty = await office.app.public.ask("GET", "/v1/feed.atom", expect=200)
+    assert ElementTree.fromstring(empty.content).findall(f"{ATOM}entry") == []
+    await publisher.announce(announced(ProposalCalled), announced(BulletinPublished, number=7))
+    answer = await office.app.public.ask("GET", "/v1/feed.atom", expect=200)
+    assert answer.headers["content-type"] == "application/atom+xml; charset=utf-8"
+    feed = ElementTree.fromstring(answer.content)
+    (entry,) = feed.findall(f"{ATOM}entry")
+    assert feed.find(f"{ATOM}author/{ATOM}name") is not None
+    for element in (feed, entry):
+        assert element.findtext(f"{ATOM}id")
+        assert element.findtext(f"{ATOM}title")
+        assert datetime.fromisoformat(element.findtext(f"{ATOM}updated") or "").tzinfo
+    links = [link.get("href") for link in feed.iter(f"{ATOM}link") if link.get("rel") != "self"]
+    assert links == ["http://suite.test/zh/", "http://suite.test/zh/bulletins/7"], "for people"
+
+
+async def test_each_officer_reads_the_notices_to_the_role(
+    office: Office, publisher: Amendments
+) -> None:
+    unit = await office.member()
+    await publisher.announce(announced(ProposalPromulgationDue))
+    secretary = office.app.as_("secretary", Role.SECRETARY)
+    (item,) = (await secretary.get("/v1/inbox"))["items"]
+    assert (item["audience"], item["kind"]) == ("role", ProposalPromulgationDue.type)
+    assert (await secretary.get("/v1/inbox/counts"))["unread"] == 1
+    await secretary.post(f"/v1/inbox/{item['id']}/read")
+    colleague = office.app.as_("colleague", Role.SECRETARY, Role.REGISTRAR)
+    assert (await colleague.get(f"/v1/inbox/{item['id']}"))["status"] == "unread"
+    assert (await secretary.get("/v1/inbox/counts"))["unread"] == 0
+    registrar = office.app.as_("registrar", Role.REGISTRAR)
+    assert (await registrar.get("/v1/inbox"))["items"] == await office.inbox(unit) == []
+    await registrar.get(f"/v1/inbox/{item['id']}", expect=404)
+
+
+@pytest.mark.parametrize("type_", TO_ALL, ids=lambda type_: type_.type)
+async def test_events_for_all_create_notices_for_present_members_only(
+    office: Office, publisher: Amendments, type_: type[Event]
+) -> None:
+    units = [await office.member() for _ in range(2)]
+    event = announced(type_, units[0])
+    await publisher.announce(event)
+    newcomer = await office.member()
+    for unit in units:
+        (item,) = await office.inbox(unit)
+        whole = await office.as_member(unit).get(f"/v1/inbox/{item['id']}")
+        assert whole["title"]["zh"]
+        assert whole["body"]["en"]
+        assert (whole["audience"], whole["status"]) == ("all", "unread")
+        assert whole["link"].startswith("http://suite.test/v1/")
+        assert (
+            whole["register_head"]
+            == office.register.changes[whole["register_version"] - 1].register_head
+        )
+    assert await office.inbox(newcomer) == []
+
+
+@pytest.mark.parametrize("type_", TO_ONE_UNIT, ids=lambda type_: type_.type)
+async def test_events_about_one_unit_create_a_notice_for_that_unit_only(
+    office: Office, publisher: Amendments, type_: type[Event]
+) -> None:
+    unit, other = await office.member(), await office.member()
+    await publisher.announce(announced(type_, unit))
+    (item,) = await office.inbox(unit)
+    assert (item["number"], item["mandatory"]) == (None, True)
+    assert await office.inbox(other) == []
+    await office.as_member(other).get(f"/v1/inbox/{item['id']}", expect=404)
+    read = await office.as_member(unit).post(f"/v1/inbox/{item['id']}/read")
+    assert read["status"] == "read"
+
+
+async def test_officers_cannot_see_voting_reminders(office: Office, publisher: Amendments) -> None:
+    """A reminder reveals that the unit has not voted."""
+    unit = await office.member()
+    reminder = announced(ProposalReminderDue, unit)
+    await publisher.announce(reminder)
+    (item,) = await office.inbox(unit)
+    officers = (Role.SECRETARY, Role.BALLOT_OFFICER, Role.REGISTRAR, Role.AUTHORITY, Role.OPERATOR)
+    for role in officers:
+        officer: Caller = office.app.as_(f"rep of {unit}", role, member=unit)
+        for path in ("/v1/inbox", f"/v1/inbox/{item['id']}"):
+            answer = await officer.ask("GET", path)
+            assert answer.status_code == 404 or answer.json()["items"] == [], role
+
+
+async def test_a_reminder_split_over_several_events_reaches_each_unit_once(
+    office: Office, publisher: Amendments
+) -> None:
+    units = sorted([await office.member() for _ in range(4)])
+    first = announced(ProposalReminderDue, non_voters=_named(units[:2]))
+    second = announced(
+        ProposalReminderDue, proposal_id=first.proposal_id, non_voters=_named(units[2:])
+    )
+    await publisher.announce(first, second)
+    for unit in units:
+        assert await kinds_in(office, unit) == [ProposalReminderDue.type]
+
+
+@pytest.mark.parametrize("type_", ANNOUNCED, ids=lambda type_: type_.type)
+async def test_each_event_creates_one_notice_also_if_it_says_the_same_as_another(
+    office: Office, publisher: Amendments, type_: type[Event]
+) -> None:
+    unit = await office.member()
+    event = announced(type_, unit)
+    first, second = publisher.next(event), publisher.next(event)
+    await publisher.deliver(first, first)
+    await publisher.deliver(first, second)
+    await forget_events(office)
+    await publisher.deliver(first, second)
+    assert await status_of_events(office) == "done "
+    assert await office.scalar("SELECT count(*) FROM notices") == 2
+    is_for_members = type_ not in TO_OFFICERS
+    assert await office.scalar("SELECT count(*) FROM webhook_messages") == 2 * is_for_members
+
+
+async def test_events_whose_notices_the_first_release_issued_give_no_second_ones(
+    office: Office, publisher: Amendments
+) -> None:
+    """It stored a digest of the event with the notice."""
+    unit = await office.member()
+    event = announced(MemberClaimCodeIssued, unit)
+    before, after = publisher.next(event), publisher.next(event)
+    await publisher.deliver(before)
+    digest = hashlib.sha256(event.model_dump_json().encode()).hexdigest()
+    await office.scalar("UPDATE notices SET occasion = :digest RETURNING id", digest=digest)
+    await forget_events(office)
+    await publisher.deliver(before)
+    assert len(await office.inbox(unit)) == 1
+    later = after.model_copy(update={"id": new_id("evt")})
+    await publisher.deliver(later)
+    assert len(await office.inbox(unit)) == 2
+
+
+async def test_each_extension_of_a_ballot_creates_a_notice(
+    office: Office, publisher: Amendments
+) -> None:
+    unit = await office.member()
+    first = announced(ProposalExtended)
+    second = first.model_copy(update={"closes_at": first.closes_at + timedelta(days=7)})
+    await publisher.announce(first, second)
+    assert await kinds_in(office, unit) == [ProposalExtended.type] * 2
+
+
+async def test_events_delivered_in_reverse_create_notices_in_order(
+    office: Office, publisher: Amendments
+) -> None:
+    unit = await office.member()
+    in_order: list[type[Event]] = [
+        ProposalCalled,
+        ProposalOpened,
+        ProposalReminderDue,
+        ProposalVotesCast,
+        ProposalDecided,
+    ]
+    about = {"proposal_id": new_id("prp")}
+    events: list[Event] = [announced(type_, unit, **about) for type_ in in_order]
+    envelopes = [publisher.next(event) for event in events]
+    await publisher.deliver(*reversed(envelopes))
+    assert (await kinds_in(office, unit))[::-1] == [type_.type for type_ in in_order]
+
+
+async def test_who_may_only_vote_sees_only_what_concerns_votes(
+    office: Office, publisher: Amendments
+) -> None:
+    unit = await office.member(scope=Scope.VOTE)
+    voter = office.as_member(unit)
+    circular = await office.issue()
+    await publisher.announce(announced(ProposalOpened, unit))
+    (notice,) = await office.inbox(unit)
+    assert await kinds_in(office, unit) == [ProposalOpened.type]
+    assert (await voter.get("/v1/inbox/counts"))["unread"] == 1
+    await voter.post(f"/v1/inbox/{notice['id']}/read")
+    assert (await voter.get("/v1/inbox/counts"))["unread"] == 0
+    (other,) = (await office.secretary.get(f"/v1/notices?about_id={circular['id']}"))["items"]
+    for path in (f"/v1/inbox/{other['id']}", "/v1/inbox/muted"):
+        assert (await voter.ask("GET", path)).status_code == 404
+
+
+async def test_results_and_promulgations_are_numbered_without_gaps(
+    office: Office, publisher: Amendments
+) -> None:
+    unit = await office.member()
+    year = office.register.now.year
+    decided, promulgated = announced(ProposalDecided), announced(ConventionPromulgated)
+    await publisher.announce(decided, announced(ProposalVotesCast, unit), promulgated)
+    await publisher.announce(announced(ProposalDecided))
+    await publisher.announce(announced(ConventionPromulgated, version=4))
+    await publisher.announce(announced(InterpretationIssued))
+    await office.issue()
+    numbers = [number for number in await office.numbers_in(unit) if number]
+    assert numbers[0] == f"C-{year}-001"
+    assert sorted(numbers) == [
+        f"C-{year}-001",
+        "I-000004",
+        f"P-{year}-001",
+        f"P-{year}-002",
+        f"R-{year}-001",
+        f"R-{year}-002",
+    ]
+
+
+async def test_an_event_that_waits_for_the_roster_uses_no_number(
+    office: Office, publisher: Amendments
+) -> None:
+    await publisher.announce(announced(ConventionPromulgated, occasion="founding", version=1))
+    assert await status_of_events(office) == "pending roster_behind"
+    assert await office.scalar("SELECT count(*) FROM numbers") == 0
+    unit = await office.member()
+    await publisher.try_again()
+    assert await office.numbers_in(unit) == [f"P-{office.register.now.year}-001"]
+
+
+@pytest.mark.parametrize("type_", [ProposalOpened, BulletinPublished], ids=lambda t: t.type)
+async def test_events_ahead_of_the_roster_wait_for_it(
+    office: Office, publisher: Amendments, type_: type[Event]
+) -> None:
+    """Otherwise a member on the roll could miss the notice that the ballot is open."""
+    unit = await office.member()
+    office.register.accede()
+    await publisher.announce(announced(type_, register_version=office.register.version))
+    assert await office.inbox(unit) == []
+    assert await status_of_events(office) == "pending roster_behind"
+    await office.tell()
+    await publisher.try_again()
+    (item,) = await office.inbox(unit)
+    assert item["register_version"] == office.register.version
+
+
+async def test_importing_the_convention_needs_no_members_and_uses_no_number(
+    office: Office, publisher: Amendments
+) -> None:
+    imported = announced(ConventionPromulgated, occasion="import", version=1)
+    await publisher.announce(imported)
+    assert await status_of_events(office) == "done "
+    unit = await office.member()
+    await publisher.announce(announced(ConventionPromulgated, convention_id=imported.convention_id))
+    assert await office.numbers_in(unit) == [f"P-{office.register.now.year}-001"]
+
+
+async def test_a_unit_that_left_keeps_its_notices_and_gets_no_new_ones(
+    office: Office, publisher: Amendments
+) -> None:
+    unit = await office.member()
+    await publisher.announce(announced(ProposalOpened))
+    await office.end(unit)
+    await publisher.announce(announced(ProposalDecided))
+    assert await kinds_in(office, unit) == [ProposalOpened.type]
+
+
+def _named(units: list[str]) -> list[dict[str, str]]:
+    return [{"member_id": unit} for unit in units]

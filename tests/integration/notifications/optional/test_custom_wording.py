@@ -1,0 +1,77 @@
+"""Operators change the words of notices."""
+
+from typing import Any
+
+import pytest
+
+from shared.contracts.amendments import ProposalExtended
+from shared.kernel.actor import Role
+from tests.integration.notifications.conftest import Office
+from tests.integration.notifications.delivery.owners import owners_of
+from tests.support.announcements import announced
+
+PATH = f"/v1/wordings/{ProposalExtended.type}"
+FINE = "截止：{{ closes_at | moment }}{% if reason == 'x' %}。{% endif %}"
+
+
+def words(zh: str = FINE, title: str = "延期") -> dict[str, Any]:
+    """A request with this Chinese body and title."""
+    return {"title": {"zh": title, "en": "Later"}, "body": {"zh": zh, "en": "Later"}}
+
+
+async def test_notices_use_the_words_of_the_operator(office: Office) -> None:
+    """A preview changes nothing, and the built-in words can be restored."""
+    operator, unit = office.app.as_("operator", Role.OPERATOR), await office.member()
+
+    async def title_of_notice() -> str:
+        await owners.announce(announced(ProposalExtended))
+        return str((await office.inbox(unit))[0]["title"]["zh"])
+
+    async with owners_of(office) as owners:
+        builtin = await title_of_notice()
+        preview = await operator.ask("PUT", f"{PATH}?dry_run=true", words(), expect=200)
+        assert preview.json()["body"]["zh"].startswith("截止：20")
+        assert await title_of_notice() == builtin
+        await operator.ask("PUT", PATH, words(), expect=200)
+        assert await title_of_notice() == "延期"
+        listed = (await operator.get("/v1/wordings"))["items"]
+        (own,) = [item for item in listed if item["own"]]
+        assert (own["type"], own["builtin_changed"]) == (ProposalExtended.type, False)
+        await office.scalar(OLD_BRACES)
+        assert await title_of_notice() == "｛延期｝"
+        await office.scalar(BREAK)
+        assert await title_of_notice() == builtin
+        await operator.ask("DELETE", PATH, expect=204)
+        assert not [item for item in (await operator.get("/v1/wordings"))["items"] if item["own"]]
+
+
+OLD_BRACES = """
+UPDATE wordings SET words = CAST(replace(CAST(CAST(words AS jsonb) AS text), '延期', '｛延期｝') AS json) RETURNING 1
+"""
+"""As an earlier release could store them."""
+
+BREAK = """
+UPDATE wordings SET words = CAST(replace(CAST(words AS text), 'closes_at', 'removed') AS json) RETURNING 1
+"""
+"""As if a later release had removed the field. Members then get the built-in words."""
+
+
+@pytest.mark.parametrize(
+    ("zh", "code"),
+    [
+        ("{{ closes_at ", "syntax"),
+        ("{{" + "(" * 5000, "syntax"),
+        ("{% if reason %}" * 300 + "{% endif %}" * 300, "syntax"),
+        ("{{ 'x' * 200000000 }}", "construct"),
+        ("{% for x in reason %}{% endfor %}", "construct"),
+        ("{{ reason.upper() }}", "construct"),
+        ("{{ reason | center(99999999) }}", "filter"),
+        ("{{ proposal_id }}", "field"),
+        ("{{ closes_at }}", "value"),
+        ("｛｛ reason ｝｝", "brace"),
+    ],
+)
+async def test_errors_in_the_words_are_named(office: Office, zh: str, code: str) -> None:
+    operator = office.app.as_("operator", Role.OPERATOR)
+    refused = (await operator.ask("PUT", PATH, words(zh), expect=422)).json()
+    assert [error["code"] for error in refused["errors"]] == [code]

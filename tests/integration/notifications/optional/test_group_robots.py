@@ -1,0 +1,280 @@
+"""Notices arrive in groups of WeCom, DingTalk and Feishu, by their robots."""
+
+import asyncio
+import re
+from base64 import b64encode
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+from typing import Any
+
+import httpx
+import pytest
+from starlette.applications import Starlette
+
+from services.notifications.delivery.outbound.resolver import Resolver
+from services.notifications.delivery.outbound.sender import Sender
+from services.notifications.endpoints.domain.target import DINGTALK, FEISHU, ROBOTS, WECOM
+from services.notifications.endpoints.store import machine_now
+from services.notifications.optional.group_robots.usecases import SystemsAndGroups
+from services.notifications.workers import Deliverer
+from services.portal.app import Portal
+from services.portal.sign_in import MEMBER, SignIn
+from services.portal.sign_in import TOKEN as TOKEN_COOKIE
+from shared.contracts.base import envelope
+from shared.contracts.membership import MemberRecordChanged
+from shared.kernel.ids import new_id
+from shared.kernel.terms import morning_of
+from tests.integration.notifications.conftest import Office, to_members
+from tests.integration.notifications.delivery.conftest import service, settings_of
+from tests.integration.notifications.delivery.owners import Owners, path_of
+from tests.integration.notifications.endpoints.test_secrets import tables_with_plaintext
+from tests.support.announcements import announced
+from tests.support.certificates import Authority, authority
+from tests.support.documented import document_of
+from tests.support.groups import TOKEN, Group
+from tests.support.parts import hear
+from tests.support.postgres import ZONE
+from tests.support.receiving import receiving
+from tests.support.suite import SUITE, code_of, token
+from tests.support.tunnels import proxy
+
+__all__ = ["service"]
+
+
+@pytest.fixture
+def trusted(tmp_path: Path) -> Authority:
+    return authority(tmp_path, datetime.fromtimestamp(tmp_path.stat().st_mtime, UTC))
+
+
+@asynccontextmanager
+async def posting(office: Office, trusted: Authority, group: Group) -> AsyncIterator[Owners]:
+    """Deliver until the block ends. All requests go to ``group``, through a proxy on this machine."""
+    await office.go_to_office_hours()
+    async with (
+        receiving(group, trusted.serving(group.host)) as receiver,
+        proxy(int(receiver.address.rpartition(":")[2])) as (port, asked),
+    ):
+        sender = Sender(Resolver(), tls=trusted.trusting(), proxy=("127.0.0.1", port))
+        settings = settings_of(office)
+        channel = SystemsAndGroups(
+            office.database, sender, settings.target_rules(SUITE), SUITE.public_url
+        )
+        running = asyncio.create_task(Deliverer(office.database, channel, settings.keyring).run())
+        try:
+            yield Owners(office, receiver)
+        finally:
+            running.cancel()
+            await asyncio.gather(running, return_exceptions=True)
+        assert set(asked) <= {f"{group.host}:443"}
+
+
+async def add(owners: Owners, unit: str, group: Group) -> dict[str, Any]:
+    """Add the robot of ``group``, and wait until its code was posted or refused."""
+    body = {"target_url": group.url}
+    made: dict[str, Any] = await owners.of(unit).post("/v1/webhook-endpoints", body, expect=201)
+    await owners.idle()
+    return made
+
+
+def code_in(group: Group) -> str:
+    """The code in the latest message."""
+    return re.findall(r"验证码：(\d{4} \d{4})\nCode: \1\n", group.texts[-1])[0]
+
+
+async def confirm(owners: Owners, unit: str, made: dict[str, Any], group: Group) -> dict[str, Any]:
+    """Type the code as a person does who reads the group."""
+    body = {"group_code": code_in(group)}
+    seen: dict[str, Any] = await owners.of(unit).post(f"{path_of(made)}/confirmation", body)
+    group.texts.clear()
+    return seen
+
+
+async def test_a_group_reads_only_how_a_slip_ended(office: Office, trusted: Authority) -> None:
+    unit, group = await office.member(), Group(WECOM)
+    async with posting(office, trusted, group) as owners:
+        await confirm(owners, unit, await add(owners, unit, group), group)
+        for sequence, change in enumerate(["withdrawal", "withdrawal_retraction"] * 3, 1):
+            event = announced(MemberRecordChanged, unit, changes=[change])
+            made = envelope(event, id=new_id("evt"), sequence=sequence, time=office.register.now)
+            await hear(office.database, office.service.reactions, [made])
+        await owners.idle()
+        await owners.make_due()
+        (text,) = group.texts
+        assert await office.scalar("SELECT max(id) FROM notices") in text
+
+
+@pytest.mark.parametrize("robot", ROBOTS)
+async def test_notices_arrive_in_a_group_after_its_code_was_typed(
+    office: Office, trusted: Authority, robot: str
+) -> None:
+    unit, group = await office.member(), Group(robot)
+    async with posting(office, trusted, group) as owners:
+        made = await add(owners, unit, group)
+        assert (made["status"], made["target_url"], made["secret"]) == ("unverified", robot, "")
+        await office.issue()
+        await owners.idle()
+        assert len(group.texts) == 1, "only the code"
+        confirmation = f"{path_of(made)}/confirmation"
+        refused = await owners.of(unit).ask("POST", confirmation, {"group_code": "1"})
+        assert code_of(refused) == (422, "group_code_wrong")
+        seen = await confirm(owners, unit, made, group)
+        assert (seen["status"], seen["ownership_check"]) == ("active", None)
+        circular = await office.issue()
+        await owners.idle()
+        (text,) = group.texts
+        title, body = circular["title"], circular["body"]
+        head, english, link, rest = text.splitlines()
+        assert (head, english) == (f"【公约】{circular['number']} {title['zh']}", title["en"])
+        assert link.startswith(f"{SUITE.public_url}/zh/inbox/ntc_")
+        assert rest == body["zh"]
+
+
+async def test_a_notice_to_named_members_has_title_and_link_only(
+    office: Office, trusted: Authority
+) -> None:
+    unit, group = await office.member(), Group(WECOM)
+    async with posting(office, trusted, group) as owners:
+        await confirm(owners, unit, await add(owners, unit, group), group)
+        circular = await office.issue(audience=to_members(unit))
+        await owners.idle()
+        (text,) = group.texts
+        assert circular["title"]["zh"] in text
+        assert circular["body"]["zh"] not in text
+
+
+async def test_the_token_of_a_robot_is_in_no_answer_table_or_log(
+    office: Office, trusted: Authority, capfd: pytest.CaptureFixture[str]
+) -> None:
+    unit, group = await office.member(), Group(DINGTALK)
+    async with posting(office, trusted, group) as owners:
+        api, made = owners.of(unit), await add(owners, unit, group)
+        code = code_in(group)
+        (check,) = await owners.log(unit, made)
+        for path in (path_of(made), "/v1/webhook-endpoints", path_of(check)):
+            shown = (await api.ask("GET", path, expect=200)).text
+            assert TOKEN not in shown
+            assert code not in shown
+            assert code.replace(" ", "") not in shown
+        await confirm(owners, unit, made, group)
+        group.is_dissolved = True
+        await office.issue()
+        await owners.until(unit, made, status="disabled")
+        assert await tables_with_plaintext(office, b64encode(TOKEN.encode()).decode()) == []
+    assert TOKEN not in "".join(capfd.readouterr())
+
+
+@pytest.mark.parametrize("robot", ROBOTS)
+async def test_too_many_messages_are_sent_later_and_a_missing_robot_is_disabled(
+    office: Office, trusted: Authority, robot: str
+) -> None:
+    unit, group = await office.member(), Group(robot, most=2)
+    async with posting(office, trusted, group) as owners:
+        made = await add(owners, unit, group)
+        await confirm(owners, unit, made, group)
+        for _ in range(3):
+            await office.issue()
+        await owners.idle()
+        assert len(group.texts) == 2
+        (late, *_) = await owners.log(unit, made, "?status=pending")
+        assert (late["last_outcome"], late["last_status_code"]) == ("refused", 429)
+        held = await office.scalar("SELECT held_until - clock_timestamp() FROM webhook_queues")
+        assert timedelta(minutes=9) < held <= timedelta(minutes=10)
+        group.texts.clear()
+        await owners.make_due()
+        assert len(group.texts) == 1
+        group.is_dissolved = True
+        await office.issue()
+        seen = await owners.until(unit, made, status="disabled")
+        assert seen["disabled_reason"] == "gone"
+        group.is_dissolved = False
+        await owners.of(unit).post(f"{path_of(made)}/enabling")
+        await owners.idle()
+        assert (await confirm(owners, unit, made, group))["status"] == "active"
+
+
+async def test_a_robot_without_the_keyword_posts_after_its_settings_were_changed(
+    office: Office, trusted: Authority
+) -> None:
+    unit, group = await office.member(), Group(FEISHU, keyword="另一个词")
+    async with posting(office, trusted, group) as owners:
+        made = await add(owners, unit, group)
+        assert group.texts == []
+        (check,) = await owners.log(unit, made)
+        assert (check["status"], check["last_outcome"]) == ("pending", "refused")
+        group.keyword = "公约"
+        await owners.make_due()
+        await confirm(owners, unit, made, group)
+
+
+async def test_notices_of_the_night_wait_for_the_morning_and_codes_do_not(
+    office: Office, trusted: Authority
+) -> None:
+    unit, group = await office.member(), Group(WECOM)
+    async with posting(office, trusted, group) as owners:
+        async with office.database.begin() as work:
+            night = morning_of(work.today + timedelta(days=1), work.zone) - timedelta(hours=7)
+            span = night - await machine_now(work)
+        await office.advance(span)
+        made = await add(owners, unit, group)
+        await confirm(owners, unit, made, group)
+        await owners.test_event(unit, made)
+        await office.issue()
+        await owners.idle()
+        (text,) = group.texts
+        assert "Test: " in text
+        await owners.make_due()
+        assert len(group.texts) == 2
+
+
+async def test_the_url_of_a_robot_stays_and_is_complete(office: Office) -> None:
+    """No worker runs here, so nothing is sent."""
+    api = office.as_member(await office.member())
+    made = await api.post("/v1/webhook-endpoints", {"target_url": FEISHU + TOKEN}, expect=201)
+    path, other = path_of(made), {"target_url": "http://127.0.0.1:9/"}
+    same = {"target_url": made["target_url"], "description": "群"}
+    changed = (await api.ask("PATCH", path, same, expect=200)).json()
+    assert (changed["description"], changed["status"]) == ("群", "unverified")
+    assert code_of(await api.ask("PATCH", path, other)) == (409, "not_allowed_now")
+    system = await api.post("/v1/webhook-endpoints", other, expect=201)
+    for url in (FEISHU, WECOM + TOKEN):
+        assert code_of(await api.ask("PATCH", path_of(system), {"target_url": url})) == (
+            422,
+            "target_refused",
+        )
+    refused = await api.ask("POST", "/v1/webhook-endpoints", {"target_url": f"{WECOM}a b{TOKEN}"})
+    assert code_of(refused) == (422, "target_refused")
+    assert TOKEN not in refused.text
+    await api.post(f"{path_of(system)}/confirmation", {"group_code": "12345678"}, expect=409)
+
+
+async def test_a_representative_adds_a_robot_on_the_pages(
+    office: Office, trusted: Authority
+) -> None:
+    unit, group = await office.member(), Group(WECOM)
+    api = office.app.http
+    sign_in = SignIn(
+        api, api, provider="", client_id="x", audience="x", url="http://x", roles_claim="roles"
+    )
+    pages = Portal(api, lambda: [document_of(office.app.app)], ZONE, "http://x", sign_in)
+    cookies = {TOKEN_COOKIE: token(f"rep of {unit}"), MEMBER: unit}
+    transport = httpx.ASGITransport(app=Starlette(routes=pages.routes()))
+    async with (
+        posting(office, trusted, group) as owners,
+        httpx.AsyncClient(transport=transport, base_url="http://x", cookies=cookies) as person,
+    ):
+        form = {"act": "POST webhook-endpoints", "target_url": group.url}
+        added = await person.post("/en/webhook-endpoints", data=form)
+        assert added.status_code == 303, added.text
+        page = added.headers["location"]
+        await owners.idle()
+        shown = (await person.get(page)).text
+        assert "Enter the code" in shown
+        assert group.url not in shown
+        assert 'name="group_code"' in (await person.get(page, params={"do": "confirmation"})).text
+        act = f"POST {page.removeprefix('/en/')}/confirmation"
+        form = {"act": act, "group_code": code_in(group)}
+        confirmed = await person.post(page, data=form)
+        assert confirmed.status_code == 303, confirmed.text
+        assert "Send a test event" in (await person.get(page)).text

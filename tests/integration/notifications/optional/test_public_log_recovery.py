@@ -1,0 +1,93 @@
+"""The public log stays whole when processes are killed, keys are changed and a backup is restored."""
+
+import asyncio
+import base64
+import hashlib
+import random
+from pathlib import Path
+
+from deploy.backups.archive import backup, restore
+from services.notifications.notices.domain.log_entry import hidden
+from shared.service import Service
+from tests.integration.deploy.backups.test_backup import on_empty_databases
+from tests.support.eventually import eventually
+from tests.support.postgres import TestPostgres
+from tests.support.public_log import SEED, office_with_log, publish, stranger
+from tests.support.topologies import ServiceProcess
+
+OTHER_SEED = bytes(range(1, 33))
+NO_BROKER = "amqp://localhost"
+"""Timers need none."""
+
+SIGNING = {
+    "GONGYUE_PUBLIC_URL": "http://suite.test",
+    "NOTIFICATIONS_LOG_KEYS": base64.b64encode(SEED).decode(),
+    "NOTIFICATIONS_LOG_SECONDS": "1",
+}
+
+
+async def test_each_entry_is_there_once_although_signing_processes_are_killed(
+    service: Service,
+) -> None:
+    """Two processes sign, and one after the other is killed. Each look at the log fails if it contradicts an earlier one."""
+    draw = random.Random(31)
+    async with office_with_log(service) as office:
+        person, issued = stranger(office), list[str]()
+        unit = await office.member()
+        await publish(office)
+
+        async def has_all() -> bool:
+            entries = [e.decode() for e in await person.look()]
+            names = [entry.split()[0] for entry in entries]
+            assert len(set(names)) == len(names)
+            return {hidden(f"notice/{id}") for id in issued} <= set(names)
+
+        async with (
+            ServiceProcess(service, "", NO_BROKER, "--parts", "timers", settings=SIGNING) as first,
+            ServiceProcess(service, "", NO_BROKER, "--parts", "timers", settings=SIGNING) as second,
+        ):
+            for process in (first, second, first):
+                for _ in range(5):
+                    await office.issue()
+                    await asyncio.sleep(draw.uniform(0, 0.3))
+                await process.restart()
+            issued += [item["id"] for item in await office.inbox(unit)]
+            assert len(issued) == 15
+            await eventually(has_all)
+
+
+async def test_a_new_key_signs_beside_the_old_one_until_that_is_removed(service: Service) -> None:
+    for seeds in ([SEED], [OTHER_SEED, SEED], [OTHER_SEED]):
+        async with office_with_log(service, *seeds) as office:
+            await publish(office)
+            for seed in seeds:
+                await stranger(office, seed=seed).look()
+            known = {key["verifier"] for key in (await office.public.get("/v1/log"))["keys"]}
+    assert known == {stranger(office, seed=seed).verifier for seed in (SEED, OTHER_SEED)}
+
+
+async def test_a_restored_log_goes_on_openly(
+    service: Service, postgres: TestPostgres, tmp_path: Path
+) -> None:
+    """What was logged after the backup is lost. The log goes on under a new name, and says so in its first new entry."""
+    async with office_with_log(service) as office:
+        await office.member()
+        await office.issue()
+        await publish(office)
+        saved = await stranger(office).look()
+        signed = (await office.public.ask("GET", "/v1/log/1/checkpoint", expect=200)).content
+        await backup(tmp_path / "saved.zip", [service])
+        await office.issue()
+        await publish(office)
+    (moved,) = on_empty_databases(postgres, [service])
+    await asyncio.to_thread(restore, tmp_path / "saved.zip", [moved])
+    async with office_with_log(moved) as office:
+        await office.public.ask("GET", "/v1/log/1/checkpoint", expect=404)
+        await publish(office)
+        log = await office.public.get("/v1/log")
+        assert log["url"].endswith("/v1/log/2")
+        entries = await stranger(office, series=2).look()
+    assert entries[: len(saved) + 1] == [
+        *saved,
+        f"log/1 {hashlib.sha256(signed).hexdigest()}".encode(),
+    ]

@@ -1,0 +1,137 @@
+"""Background parts that fail: they are started again, and seen from outside."""
+
+import asyncio
+import re
+from collections import Counter
+from contextlib import AsyncExitStack
+from dataclasses import replace
+
+import pytest
+from sqlalchemy import text
+
+from shared import workers
+from shared.db.wakeups import Topic
+from shared.db.work import Database
+from shared.messaging import unknown_events
+from shared.messaging.bus import Message, PublishResult
+from shared.messaging.memory import MemoryBus
+from shared.messaging.rabbit import RabbitBus
+from shared.service import ALL_PARTS, Part, Service
+from shared.workers import Worker
+from tests.support.broker import RabbitNode
+from tests.support.eventually import eventually
+from tests.support.postgres import ZONE, TestPostgres, read_value
+from tests.support.suite import RunningApp, running
+from tests.support.topology import fresh_topology
+
+WORKER = ALL_PARTS - {Part.API}
+END_ALL = "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE datname = :name"
+
+
+class Postman:
+    """A worker that fails until its letterbox is open."""
+
+    def __init__(self) -> None:
+        self.is_open, self.is_working, self.has_finished = False, False, False
+
+    async def run(self, _database: Database) -> None:
+        if not self.is_open:
+            raise LookupError("the letterbox is closed")
+        self.is_working = True
+        try:
+            await asyncio.Event().wait()
+        finally:
+            self.has_finished = True
+
+
+@pytest.fixture(autouse=True)
+def _short_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(workers, "FIRST_PAUSE_SECONDS", 0.05)
+    monkeypatch.setattr(workers, "LONGEST_PAUSE_SECONDS", 0.2)
+    monkeypatch.setattr(workers, "PATIENCE_SECONDS", 1.0)
+    monkeypatch.setattr(unknown_events, "AGAIN_SECONDS", 0.2)
+
+
+async def failures(app: RunningApp) -> Counter[str]:
+    """How often each part has failed, according to ``/metrics``."""
+    exposition = (await app.http.get("/metrics")).text
+    found = re.findall(r'^part_failures_total{part="(.+)",service=.+} (.+)$', exposition, re.M)
+    return Counter({part: int(float(count)) for part, count in found})
+
+
+async def readiness(app: RunningApp) -> tuple[int, str]:
+    """The status of ``/readyz``, and what it says about the parts."""
+    answer = await app.http.get("/readyz")
+    return answer.status_code, answer.json()["services"]["notifications"]["parts"]
+
+
+@pytest.mark.parametrize(("parts", "status"), [(ALL_PARTS, 200), (WORKER, 503)], ids=["API", "no"])
+async def test_a_part_that_fails_is_started_again_and_seen_but_the_api_stays_in_service(
+    service: Service, parts: frozenset[Part], status: int, caplog: pytest.LogCaptureFixture
+) -> None:
+    postman = Postman()
+    service = replace(service, workers=[Worker("postman", postman.run)])
+    async with running(service, MemoryBus(), parts=parts) as app:
+
+        async def is_failing() -> bool:
+            return await readiness(app) == (status, "stopped")
+
+        async def is_mended() -> bool:
+            return postman.is_working and await readiness(app) == (200, "ok")
+
+        await eventually(is_failing)
+        assert (await failures(app))["postman"] > 2
+        assert "the letterbox is closed" in caplog.text
+        postman.is_open = True
+        await eventually(is_mended)
+    assert postman.has_finished
+
+
+async def test_a_part_that_fails_for_a_moment_does_not_count_as_failing(service: Service) -> None:
+    """Brokers and databases restart."""
+    postman = Postman()
+    service = replace(service, workers=[Worker("postman", postman.run)])
+    async with running(service, MemoryBus(), parts=WORKER) as app:
+
+        async def has_failed() -> bool:
+            return (await failures(app))["postman"] > 2
+
+        await eventually(has_failed)
+        assert await readiness(app) == (200, "ok")
+
+
+@pytest.mark.rabbit
+async def test_every_part_counts_its_failures_while_the_database_is_away(
+    service: Service, postgres: TestPostgres, rabbit: RabbitNode
+) -> None:
+    """Also those that catch them, because they must keep what they have begun."""
+    await fresh_topology(rabbit.url, ["notifications"])
+    bus, server = RabbitBus(rabbit.url), Database(postgres.server.url(), zone=ZONE)
+    async with running(service, bus, parts=WORKER) as app, AsyncExitStack() as stack:
+        stack.push_async_callback(server.close)
+
+        async def arrives() -> bool:
+            message = Message("one", "any", b"no event", to="notifications")
+            return await bus.publish([message]) == [PublishResult.ACCEPTED]
+
+        async def all_have_failed() -> bool:
+            app.database.wakeups.wake(list(Topic))
+            counted = await failures(app)
+            is_seen = await readiness(app) == (503, "stopped")
+            return is_seen and all(counted[part] > 1 for part in parts)
+
+        await eventually(arrives)
+        each_minute = {f"timer {t.name}" for t in service.all_timers() if t.next_due is None}
+        parts = (await failures(app)).keys() - each_minute - {"watch the clock"}
+        assert {"handler", "consumer", "relay", "deliver_webhooks", "receive wake-ups"} <= parts
+        name = app.database.engine.url.database
+        await read_value(server, text(f"ALTER DATABASE {name} ALLOW_CONNECTIONS false"))
+        await read_value(server, text(END_ALL), name=name)
+        assert await arrives()
+        await eventually(all_have_failed)
+        await read_value(server, text(f"ALTER DATABASE {name} ALLOW_CONNECTIONS true"))
+
+        async def is_mended() -> bool:
+            return await readiness(app) == (200, "ok")
+
+        await eventually(is_mended)

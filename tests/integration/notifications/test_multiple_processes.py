@@ -1,0 +1,152 @@
+"""A service with several processes on one port."""
+
+import asyncio
+import os
+import signal
+from collections.abc import Iterator
+from contextlib import AsyncExitStack, ExitStack, contextmanager
+from pathlib import Path
+
+import httpx
+import pytest
+from prometheus_client.parser import text_string_to_metric_families
+
+from deploy.demo.caller import Caller
+from deploy.issuer import DevelopmentIssuer
+from shared.kernel.actor import Role
+from shared.serve import SILENT_SECONDS
+from shared.service import Service
+from tests.integration.notifications.conftest import a_circular
+from tests.support.eventually import eventually
+from tests.support.suite import ISSUER
+from tests.support.topologies import ServiceProcess, served_keys
+
+NOWHERE = "http://127.0.0.1:9/"
+SLOW_SECONDS = 6
+"""Longer than uvicorn waits for a worker by default."""
+
+
+@contextmanager
+def paused(process: int) -> Iterator[None]:
+    """Pause a process until the block ends."""
+    os.kill(process, signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        os.kill(process, signal.SIGCONT)
+
+
+async def test_two_workers_answer_on_one_port_and_accept_the_same_cursors(service: Service) -> None:
+    issuer = DevelopmentIssuer(None, issuer=ISSUER, environment="development")
+    arguments = ("--parts=api", "--workers=2")
+    new_connections = httpx.Limits(max_keepalive_connections=0)
+    async with (
+        served_keys(issuer) as jwks_url,
+        ServiceProcess(service, jwks_url, "amqp://unused.invalid", *arguments) as process,
+        httpx.AsyncClient(
+            base_url=f"http://127.0.0.1:{process.port}", limits=new_connections
+        ) as http,
+    ):
+        secretary = Caller(http, issuer.token(sub="secretary", roles=[Role.SECRETARY]))
+        drafts = [await secretary.post("/v1/circulars", a_circular(), expect=201) for _ in "ab"]
+        first, second = process.workers
+        with paused(first):
+            page = await secretary.get("/v1/circulars?limit=1")
+        with paused(second):
+            rest = await secretary.get(f"/v1/circulars?limit=1&cursor={page['next_cursor']}")
+        assert {c["id"] for c in page["items"] + rest["items"]} == {d["id"] for d in drafts}
+        assert await process.stop() == 0
+
+
+async def test_four_workers_that_start_slowly_are_kept_and_the_log_says_when_one_is_replaced(
+    service: Service, tmp_path: Path
+) -> None:
+    log = tmp_path / "log"
+
+    async def ready() -> int:
+        return log.read_text().count("Application startup complete")
+
+    async def all_ready() -> bool:
+        return await ready() == 4
+
+    async def has_successor() -> bool:
+        return await ready() == 5
+
+    async def all_exist() -> bool:
+        return len(process.workers) == 4
+
+    arguments = ("--parts=api", "--workers=4")
+    process = ServiceProcess(service, NOWHERE, "amqp://unused.invalid", *arguments, log=log)
+    async with AsyncExitStack() as stack:
+        stack.push_async_exit(process)
+        await process.launch()
+        await eventually(all_exist, within=180)
+        with ExitStack() as busy_machine:
+            for worker in process.workers:
+                busy_machine.enter_context(paused(worker))
+            assert await ready() == 0
+            await asyncio.sleep(SLOW_SECONDS)
+        await eventually(all_ready, within=180)
+        assert f"Uvicorn running on http://127.0.0.1:{process.port}" in log.read_text()
+        assert "died" not in log.read_text()
+        first = process.workers[0]
+        os.kill(first, signal.SIGKILL)
+        await eventually(has_successor, within=180)
+        assert f"Child process [{first}] died" in log.read_text()
+
+
+def counters_in(exposition: str) -> dict[tuple[str, frozenset[tuple[str, str]]], float]:
+    """The counters in an answer of ``/metrics``, also those of histograms, by name and labels."""
+    return {
+        (sample.name, frozenset(sample.labels.items())): sample.value
+        for metric in text_string_to_metric_families(exposition)
+        if metric.type in ("counter", "histogram")
+        for sample in metric.samples
+    }
+
+
+@pytest.mark.timeout(600)
+async def test_workers_count_together_and_no_counter_goes_down_when_one_is_replaced(
+    service: Service,
+) -> None:
+    arguments = ("--parts=api", "--workers=2")
+    new_connections = httpx.Limits(max_keepalive_connections=0)
+    async with (
+        ServiceProcess(service, NOWHERE, "amqp://unused.invalid", *arguments) as process,
+        httpx.AsyncClient(
+            base_url=f"http://127.0.0.1:{process.port}", limits=new_connections, timeout=60
+        ) as http,
+    ):
+
+        async def has_two_workers() -> bool:
+            exposition = await scraped()
+            counting = [pid for pid in process.workers if f'pid="{pid}"' in exposition]
+            return len(counting) == 2
+
+        async def scraped() -> str:
+            return (await http.get("/metrics")).text
+
+        await eventually(has_two_workers)
+        seen = counters_in(await scraped())
+        for round in range(1, 4):
+            for worker in process.workers:  # the other one answers, to requests and to Prometheus
+                with paused(worker):
+                    for path in ("/v1/event-types", "/v1/inbox") * 10:
+                        await http.get(path)
+                    counted = counters_in(await scraped())
+                    gone = {
+                        name for name in seen.keys() - counted.keys() if "process" not in name[0]
+                    }
+                    assert not gone
+                    assert [n for n, value in seen.items() if counted.get(n, value) < value] == []
+                    seen = counted
+            sent = {
+                dict(labels)["status"]: value
+                for (name, labels), value in seen.items()
+                if name == "http_request_seconds_count" and "/v1/" in dict(labels)["route"]
+            }
+            assert sent == {"200": 20 * round, "401": 20 * round}
+            # uvicorn asks the workers whether they live as soon as they go on. If one dies before its answer, it waits long.
+            await asyncio.sleep(0.2)
+            os.kill(process.workers[0], signal.SIGKILL)
+            await eventually(has_two_workers, within=SILENT_SECONDS + 60)

@@ -1,0 +1,153 @@
+"""The service with all its parts running, its API documentation and the events that it handles."""
+
+from collections.abc import AsyncIterator
+from datetime import timedelta
+from typing import Any
+
+import pytest
+
+from services.notifications.notices.wording import TEMPLATES
+from shared.db.roster_changes import enter_changes
+from shared.kernel.actor import Role, Scope, Subject
+from shared.messaging.bus import Message
+from shared.messaging.memory import MemoryBus
+from shared.service import ALL_PARTS, Part, Service
+from tests.integration.notifications.conftest import TO_ALL, a_circular
+from tests.support.eventually import eventually
+from tests.support.register import MadeUpRegister
+from tests.support.suite import ISSUER, RunningApp, running
+
+
+class Running:
+    def __init__(self, app: RunningApp, bus: MemoryBus, register: MadeUpRegister) -> None:
+        self.app, self.bus, self.register = app, bus, register
+
+
+@pytest.fixture
+async def all_parts(service: Service) -> AsyncIterator[Running]:
+    """The service with its API, relay, consumer, timers and workers."""
+    bus = MemoryBus()
+    async with running(service, bus) as app:
+        async with app.database.begin() as work:
+            now = work.now
+        yield Running(app, bus, MadeUpRegister(now))
+
+
+async def test_from_an_accession_to_an_acknowledgement(all_parts: Running) -> None:
+    """A unit accedes, the secretary issues a circular, and the unit acknowledges it."""
+    app, register = all_parts.app, all_parts.register
+    unit = register.accede()
+    register.appoint(unit, Subject(ISSUER, "clerk"), Scope.CIRCULARS)
+    await all_parts.bus.publish(
+        [Message(e.id, e.type, e.to_json()) for e in register.announced(register.changes)]
+    )
+    clerk = app.as_("clerk", member=unit)
+
+    async def may_open() -> bool:
+        return (await clerk.ask("GET", "/v1/inbox")).status_code == 200
+
+    await eventually(may_open)
+    secretary = app.as_("secretary", Role.SECRETARY)
+    draft = await secretary.post(
+        "/v1/circulars", a_circular(acknowledgement_required=True, audience=TO_ALL), expect=201
+    )
+    path = f"/v1/circulars/{draft['id']}"
+    await secretary.post(f"{path}/issue", headers={"If-Match": '"1-writer"'})
+    (item,) = (await clerk.get("/v1/inbox"))["items"]
+    await clerk.post(f"/v1/inbox/{item['id']}/acknowledgement")
+    (notice,) = (await secretary.get("/v1/notices"))["items"]
+    listed = await secretary.get(f"/v1/notices/{notice['id']}/addressees")
+    assert (listed["addressed"], listed["acknowledged"], listed["outstanding"]) == (1, 1, 0)
+
+
+async def test_circular_is_issued_on_time_by_another_process(service: Service) -> None:
+    """One process answers requests, another runs the timers. They share only the database."""
+    background = ALL_PARTS - {Part.API}
+    async with (
+        running(service, MemoryBus(), parts={Part.API}) as app,
+        running(service, MemoryBus(), parts=background),
+    ):
+        async with app.database.begin() as work:
+            issue_at = work.now + timedelta(seconds=2)
+            register = MadeUpRegister(work.now)
+            register.accede()
+            await enter_changes(work, register.changes)
+        secretary = app.as_("secretary", Role.SECRETARY)
+        draft = await secretary.post("/v1/circulars", a_circular(audience=TO_ALL), expect=201)
+        path = f"/v1/circulars/{draft['id']}"
+        body = {"issue_at": issue_at.isoformat()}
+        await secretary.post(f"{path}/scheduling", body, headers={"If-Match": '"1-writer"'})
+
+        async def is_issued() -> bool:
+            return bool((await secretary.get(path))["status"] == "issued")
+
+        await eventually(is_issued, within=20)
+
+
+FILE = {"type": "object"}
+FOR_THE_LOG = (
+    "amendments.text.sealed.v1",
+    "cases.clearance.issued.v1",
+    "cases.matter.sealed.v1",
+    "membership.certificate.issued.v1",
+)
+
+
+async def test_every_operation_is_documented(all_parts: Running) -> None:
+    """Every operation has a summary, a description, tags, its access rule and an example of each body."""
+    document: dict[str, Any] = all_parts.app.app.openapi()
+    operations = [
+        operation
+        for path, methods in document["paths"].items()
+        if path.startswith("/v1/")
+        for operation in methods.values()
+    ]
+    names = [operation["operationId"] for operation in operations]
+    assert len(set(names)) == len(names) > 40
+    for operation in operations:
+        name = operation["operationId"]
+        assert operation["summary"], name
+        assert operation["description"], name
+        assert operation["tags"], name
+        assert operation["x-access"], name
+        for schema in _bodies(operation):
+            model = document["components"]["schemas"][schema]
+            items = model.get("properties", {}).get("items")
+            shown = items["items"]["$ref"].rpartition("/")[2] if items else schema
+            assert "examples" in model or "examples" in document["components"]["schemas"][shown], (
+                name,
+                schema,
+            )
+
+
+def _bodies(operation: dict[str, Any]) -> list[str]:
+    """The names of the schemas of its JSON bodies, except for files. The schema of an optional body also allows null."""
+    answers = [a for status, a in operation["responses"].items() if status.startswith("2")]
+    contents = [body.get("content", {}) for body in [operation.get("requestBody", {}), *answers]]
+    schemas = [
+        content["application/json"]["schema"]
+        for content in contents
+        if "application/json" in content and content["application/json"]["schema"] != FILE
+    ]
+    return [schema.get("anyOf", [schema])[0]["$ref"].rpartition("/")[2] for schema in schemas]
+
+
+async def test_the_service_handles_exactly_these_events(service: Service) -> None:
+    assert {event.type for event in service.reactions} == {
+        "membership.member.acceded.v1",
+        "membership.member.ended.v1",
+        "membership.member.ending_announced.v1",
+        "membership.member.ending_retracted.v1",
+        "membership.member.particulars_changed.v1",
+        "membership.representative.appointed.v1",
+        "membership.representative.removed.v1",
+        "membership.bulletin.published.v1",
+        "membership.contacts.announced.v1",
+        "membership.deletion.made.v1",
+        "membership.officer.changed.v1",
+        "amendments.rulebook.days_entered.v1",
+        "amendments.rulebook.in_force.v1",
+        "cases.matter.explained.v1",
+        *FOR_THE_LOG,
+        *TEMPLATES,
+    }

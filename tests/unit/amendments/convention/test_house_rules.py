@@ -1,0 +1,93 @@
+"""What people read of rules that the organ changes, and from when on these can apply."""
+
+from dataclasses import replace
+from datetime import date
+
+import pytest
+
+from services.amendments.convention.domain.changes import ReplaceProvision, apply
+from services.amendments.convention.domain.house_rules import (
+    RULE_OF_TWO,
+    changes_between,
+    changes_of_import,
+    first_day,
+    with_rule_of_two,
+)
+from services.amendments.convention.domain.rules import SetRule, rulebook_with
+from services.amendments.convention.domain.version import Version
+from shared.kernel.pending import Change
+from shared.kernel.ratio import Ratio
+from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook, Sector
+from shared.kernel.terms import Term
+from shared.kernel.text import Text
+from tests.unit.amendments.texts import a_text, wording
+
+TODAY = date(2026, 3, 10)
+TERM = "dispute.answer_term"
+
+
+def changed(rulebook: Rulebook, key: str, value: Ratio | Term) -> Rulebook:
+    entries = {**rulebook.entries, key: replace(rulebook.entries[key], value=value)}
+    return Rulebook(rulebook.version + 1, tuple(entries.values()), rulebook.sectors)
+
+
+TWO = changed(REFERENCE_RULEBOOK, RULE_OF_TWO, Ratio(2, 2))
+ONE = changed(TWO, RULE_OF_TWO, Ratio(1, 2))
+
+
+@pytest.mark.parametrize(
+    ("key", "value", "shown"),
+    [
+        (TERM, Term(months=1, days=2), Text("1个月2日", "1 month 2 days")),
+        (TERM, Term(months=2), Text("2个月", "2 months")),
+        (TERM, Term(), Text("0日", "0 days")),
+        ("annex.adoption", Ratio(3, 4), Text("不少于3/4", "at least 3/4")),
+        ("annex.adoption", Ratio(1, 2, inclusive=False), Text("超过1/2", "more than 1/2")),
+    ],
+)
+def test_only_the_changed_rule_is_shown_and_in_words(
+    key: str, value: Ratio | Term, shown: Text
+) -> None:
+    (change,) = changes_between(TWO, changed(TWO, key, value))
+    assert (change.name, change.new) == (key, shown)
+
+
+def test_the_rule_of_two_is_shown_as_yes_or_no() -> None:
+    assert changes_between(TWO, ONE) == (Change(RULE_OF_TWO, Text("是", "yes"), Text("否", "no")),)
+
+
+def test_only_the_end_of_the_rule_of_two_waits_ten_days() -> None:
+    assert first_day(TWO, ONE, TODAY) == date(2026, 3, 20)
+    for before, after in ((ONE, TWO), (ONE, ONE), (TWO, changed(TWO, TERM, Term(months=2)))):
+        assert first_day(before, after, TODAY) == TODAY
+
+
+def test_keeping_the_rule_of_two_leaves_all_else_as_it_is() -> None:
+    rulebook = changed(ONE, TERM, Term(months=2))
+    kept = with_rule_of_two(rulebook)
+    assert kept.has_four_eyes
+    assert (kept.version, kept.sectors) == (rulebook.version, rulebook.sectors)
+    assert [change.name for change in changes_between(rulebook, kept)] == [RULE_OF_TWO]
+
+
+def test_an_import_shows_that_the_words_differ_and_the_sectors_if_they_do() -> None:
+    old = Version(number=1, rulebook_version=1, text=a_text(), valid_on=TODAY, in_force_on=TODAY)
+    new = replace(old, text=apply(old.text, [ReplaceProvision("art_3", wording("新。"))]))
+    articles, words, reworded = changes_of_import(old, new, TWO, TWO)
+    assert reworded == Change(Text("第三条", "第三条"), "自公布之日起施行。", "新。")
+    assert articles.old == articles.new
+    assert (words.old, words.new) == (old.text.digest, new.text.digest)
+    other = Rulebook(3, tuple(TWO.entries.values()), (Sector("games", "游戏", "Games"),))
+    articles, words, sectors = changes_of_import(None, new, TWO, other)
+    assert (articles.old, words.old, sectors.new) == (None, None, Text("游戏", "Games"))
+
+
+def test_a_term_for_keeping_is_not_set_until_the_office_sets_it_and_can_be_lifted() -> None:
+    key = "keeping.contacts"
+    is_set = rulebook_with(REFERENCE_RULEBOOK, [SetRule(key, Term(months=24))], {"house"})
+    lifted = rulebook_with(is_set, [SetRule(key, Term())], {"house"})
+    terms = [one.keeping_term(key) for one in (REFERENCE_RULEBOOK, is_set, lifted)]
+    assert terms == [None, Term(months=24), None]
+    assert changes_between(is_set, lifted) == (
+        Change(key, Text("24个月", "24 months"), Text("未设定", "not set")),
+    )

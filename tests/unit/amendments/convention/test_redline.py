@@ -1,0 +1,73 @@
+"""Comparing two versions of the convention."""
+
+from itertools import pairwise
+
+from hypothesis import given
+from hypothesis import strategies as st
+
+from services.amendments.convention.domain.changes import (
+    InsertProvision,
+    RepealProvision,
+    ReplaceProvision,
+    apply,
+)
+from services.amendments.convention.domain.redline import Opcode, between, redline, tokens
+from tests.unit.amendments.texts import a_text, wording
+
+words = st.text("三分之二以上或和 ，abc-'9é.  \u3000", max_size=40) | st.text(max_size=20)
+
+
+def marked(opcodes: list[Opcode]) -> str:
+    """The steps in one line."""
+    return "".join(
+        o.new_text
+        if o.kind == "equal"
+        else f"[-{o.old_text}-]" * bool(o.old) + f"{{+{o.new_text}+}}" * bool(o.new)
+        for o in opcodes
+    )
+
+
+@given(words, words)
+def test_the_steps_contain_the_complete_old_and_new_text(old: str, new: str) -> None:
+    opcodes = between(old, new)
+    assert "".join(o.old_text for o in opcodes) == old
+    assert "".join(o.new_text for o in opcodes) == new
+    assert not any(a.is_change and b.is_change for a, b in pairwise(opcodes))
+
+
+def test_chinese_is_compared_by_character_and_english_by_word() -> None:
+    assert tokens("经2/3以上的Internet行业") == [*"经2/3以上的", "Internet", "行", "业"]
+    assert (
+        marked(between("经三分之二以上全体成员同意。", "经四分之三以上全体单位同意。"))
+        == "经[-三分之二-]{+四分之三+}以上全体[-成员-]{+单位+}同意。"
+    )
+    assert (
+        marked(between("where more than two thirds agree", "where at least three quarters agree"))
+        == "where [-more than two thirds-]{+at least three quarters+} agree"
+    )
+
+
+def test_the_redline_shows_how_each_provision_differs() -> None:
+    old = a_text()
+    new = apply(
+        old,
+        [
+            ReplaceProvision("art_4", wording("四分之三以上同意。")),
+            InsertProvision("art_1_1", wording("新的一项。")),
+            RepealProvision("art_2_2"),
+        ],
+    )
+    for before, after, words in (
+        (old, new, ("changed", "inserted", "repealed")),
+        (new, old, ("changed", "taken_out", "restored")),
+    ):
+        parts = redline(before, after, "zh")
+        assert [part.provision_id for part in parts] == [p.id for p in new.provisions]
+        differing = {p.provision_id: p.difference for p in parts if p.difference != "unchanged"}
+        assert differing == dict(zip(("art_4", "art_1_1", "art_2_2"), words, strict=True))
+
+
+def test_long_repetitive_texts_are_compared_quickly() -> None:
+    """Redlines are public, so a slow comparison could be used to overload the service."""
+    old, new = "始" + "的" * 19_000 + "末", "始" + "的" * 9_000 + "一" + "的" * 9_000 + "末"
+    assert [o.kind for o in between(old, new)] == ["equal", "replace", "equal"]

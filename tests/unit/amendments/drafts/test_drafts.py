@@ -1,0 +1,46 @@
+"""A proposal before its submission: whose it is, and how it is fitted to the text (Art. 27, 29)."""
+
+import pytest
+
+from services.amendments.convention.domain.changes import Base, Draft, InsertProvision
+from services.amendments.drafts.domain import ProposalDraft, fitted
+from services.amendments.proposals.errors import BaseOutdated
+from shared.kernel.actor import Actor, Role, Subject
+from shared.kernel.rulebook import REFERENCE_RULEBOOK
+from tests.unit.amendments.ballots import NOW
+from tests.unit.amendments.texts import a_text, wording
+
+WRITER, COLLEAGUE = (Subject("https://issuer.test", name) for name in ("wang", "li"))
+SECRETARY = frozenset({Role.SECRETARY})
+BASE = Base(2, a_text(), REFERENCE_RULEBOOK)
+ANNEX = Draft(
+    (InsertProvision("anx_1", wording("附件\n\n　第一款。")),), (), wording("附件"), wording("理由")
+)
+
+
+@pytest.mark.parametrize(
+    ("member_id", "actor", "is_author"),
+    [
+        ("mem_1", Actor(COLLEAGUE, member_id="mem_1"), True),
+        ("mem_1", Actor(WRITER, member_id="mem_2"), False),
+        ("mem_1", Actor(WRITER, SECRETARY), False),
+        (None, Actor(WRITER, SECRETARY), True),
+        (None, Actor(COLLEAGUE, SECRETARY), False),
+        (None, Actor(WRITER), False),
+    ],
+)
+def test_a_draft_belongs_to_its_unit_or_to_the_secretary_who_wrote_it(
+    member_id: str | None, actor: Actor, is_author: bool
+) -> None:
+    draft = ProposalDraft("pdr_1", WRITER, member_id, 2, ANNEX, NOW)
+    assert ("submission" in draft.open_to(actor, is_outdated=False)) == is_author
+
+
+def test_a_draft_loses_its_empty_lines_and_gets_a_free_number() -> None:
+    (change,) = fitted(ANNEX, 2, BASE, ["anx_1"]).changes
+    assert change == InsertProvision("anx_2", wording("附件\n第一款。"))
+
+
+def test_a_draft_is_based_on_the_latest_version() -> None:
+    with pytest.raises(BaseOutdated):
+        fitted(ANNEX, 1, BASE, [])

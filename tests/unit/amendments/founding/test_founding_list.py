@@ -1,0 +1,123 @@
+"""The list of initiating units: how it is read, what a new one keeps, and who hears of it (Art. 26)."""
+
+from dataclasses import replace
+
+import pytest
+
+from services.amendments.founding.domain.founding import Founding, begin
+from services.amendments.founding.domain.founding_letters import (
+    letters_about_list,
+    letters_about_text,
+)
+from services.amendments.founding.domain.founding_list import listed_units
+from services.amendments.founding.errors import ListNotAcceptable, SectorGone
+from shared.kernel.actor import Issuer
+from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook, Sector
+from tests.unit.amendments.founding.test_founding import NOW, an_identifier, sign
+
+BY_MAIL = Issuer("https://issuer.test", names_addresses=True)
+SECTORS = (Sector("growing", "种植", "Growing"), Sector("trade", "贸易", "Trade"))
+HEADER = "单位名称\t信用代码\t行业\t法人\t邮箱\t法人邮箱\t备注"
+
+
+def row(n: int, sector: str = "种植", signs_in: str = "", note: str = "") -> str:
+    return f"第{n}公司\t{an_identifier(n)}\t{sector}\t张磊\tU{n}@tea.example\t{signs_in}\t{note}"
+
+
+def named(*rows: str) -> Founding:
+    return begin("d" * 64, listed_units("\n".join([HEADER, *rows]), SECTORS, BY_MAIL), NOW)
+
+
+def told(earlier: Founding, *rows: str) -> set[tuple[str, str]]:
+    later = named(*rows)
+    later.replace_earlier(earlier)
+    letters = letters_about_list(earlier.units, later)
+    return {(one.address.partition("@")[0], one.reason) for one in letters}
+
+
+@pytest.mark.parametrize("between", ["\t", ","])
+def test_a_list_is_read_as_people_copy_it(between: str) -> None:
+    lines = [
+        "发起单位名单",
+        HEADER,
+        row(1, "Trade、种植", note='"两\n行"'),
+        "\t\t",
+        row(2).rstrip(),
+    ]
+    one, two = listed_units("\r\n".join(lines).replace("\t", between), SECTORS, BY_MAIL)
+    assert (one.sectors, two.legal_representative.sub) == (["growing", "trade"], "u2@tea.example")
+
+
+@pytest.mark.parametrize(
+    ("lines", "mistakes"),
+    [
+        ([HEADER], ["no_units"]),
+        ([HEADER, *map(row, range(201))], ["too_many_units"]),
+        ([row(1), HEADER, row(2)], ["above_the_columns 1"]),
+        ([HEADER.replace("行业", "税号")], ["missing_column sectors", "column_twice identifier"]),
+        ([HEADER, row(1, note='"'), row(2), row(3, note='"')], ["quotation_mark 2"]),
+        ([HEADER, row(1), HEADER, row(2), "合计\t2"], ["no_unit 5"]),
+        ([HEADER, row(1), row(2, note='"')], ["quotation_mark 3"]),
+        (
+            [HEADER, row(1, "采矿"), "", row(1), row(2, "", "nobody")],
+            [
+                "unknown_sector 2 sectors",
+                "unit_twice 4 identifier",
+                "wrong 5 representative_email",
+                "empty 5 sectors",
+            ],
+        ),
+    ],
+)
+def test_each_mistake_is_named_with_its_place(lines: list[str], mistakes: list[str]) -> None:
+    with pytest.raises(ListNotAcceptable) as refusal:
+        listed_units("\n".join(lines), SECTORS, BY_MAIL)
+    assert [" ".join(map(str, one.values())) for one in refusal.value.errors] == mistakes
+
+
+def test_a_name_on_two_lines_is_one_name() -> None:
+    (unit,) = named(row(1).replace("第1公司", '"示例\n公司"')).units
+    assert unit.particulars["legal_name_zh"] == "示例公司"
+
+
+def test_a_list_is_refused_where_its_signatories_could_not_sign_in() -> None:
+    with pytest.raises(ListNotAcceptable) as refusal:
+        listed_units(f"{HEADER}\n{row(1)}", SECTORS, replace(BY_MAIL, names_addresses=False))
+    assert refusal.value.errors == [{"code": "no_sign_in_by_mail"}]
+
+
+def test_nobody_loses_a_place_or_a_fellow_founder_unnoticed() -> None:
+    first = named(row(1), row(2), row(3))
+    sign(first, "u1@tea.example")
+    assert told(first, row(3), row(2), row(1)) == {("u2", "asked"), ("u3", "asked")}
+    assert told(first, row(1), row(2)) == {("u1", "list_changed"), ("u3", "dropped")}
+    assert told(first, *map(row, (1, 2, 3, 4))) == {("u1", "list_changed"), ("u4", "asked")}
+    assert told(first, row(1, "贸易"), row(2), row(3)) == {("u1", "entry_changed")}
+    taken_over = row(1, signs_in="friend@tea.example")
+    assert told(first, taken_over, row(2), row(3)) == {("u1", "dropped"), ("friend", "asked")}
+
+
+@pytest.mark.parametrize("takes_over", [False, True])
+def test_a_signature_does_not_count_for_a_list_that_is_exchanged_step_by_step(
+    takes_over: bool,
+) -> None:
+    founding, reasons = named(*map(row, range(6))), []
+    sign(founding, "u0@tea.example")
+    for kept in (5, 4, 3):
+        friends = [row(n, signs_in="friend@tea.example") for n in range(kept, 6) if takes_over]
+        earlier, founding = founding, named(*map(row, range(kept)), *friends)
+        founding.replace_earlier(earlier)
+        letters = letters_about_list(earlier.units, founding)
+        reasons += [one.reason for one in letters if one.address == "u0@tea.example"]
+    assert reasons == ["list_changed", "list_changed", "asked"]
+    assert founding.unsigned == founding.units
+
+
+def test_a_unit_whose_sector_is_gone_signs_only_when_it_is_named_again() -> None:
+    founding = named(row(1), row(2, "贸易"))
+    rulebook = Rulebook(2, tuple(REFERENCE_RULEBOOK.entries.values()), SECTORS[:1])
+    founding.change_text("e" * 64, rulebook, NOW)
+    assert [one.address for one in letters_about_text(founding)] == ["u1@tea.example"]
+    with pytest.raises(SectorGone):
+        sign(founding, "u2@tea.example")
+    assert told(founding, row(1), row(2)) == {("u2", "asked")}

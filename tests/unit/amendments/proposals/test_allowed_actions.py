@@ -1,0 +1,40 @@
+"""What a caller can do with a proposal depends on what the person and the unit did before."""
+
+import pytest
+
+from services.amendments.proposals.domain.allowed_actions import Standing
+from services.amendments.proposals.domain.lifecycle import ProposalStatus
+from shared.kernel.actor import Actor, Role, Subject
+from tests.unit.amendments.ballots import a_proposal
+
+WHO = Subject("https://issuer.test", "wang")
+UNIT = Actor(WHO, member_id="mem_2")
+SECRETARY = Actor(WHO, frozenset({Role.SECRETARY}))
+BALLOT_OFFICER = Actor(WHO, frozenset({Role.BALLOT_OFFICER}))
+
+
+@pytest.mark.parametrize(
+    ("actor", "status", "before", "allowed"),
+    [
+        (UNIT, "gathering", [], ["support"]),
+        (UNIT, "gathering", ["supports_it"], ["support-retraction"]),
+        (UNIT, "open", ["is_on_roll"], ["vote"]),
+        (UNIT, "open", [], []),
+        (BALLOT_OFFICER, "open", [], ["extension"]),
+        (BALLOT_OFFICER, "open", ["took_part"], []),
+        (BALLOT_OFFICER, "open", ["voted"], []),
+        (SECRETARY, "notice", ["took_part"], ["withdrawal"]),
+        (SECRETARY, "adopted", [], ["promulgation"]),
+        (SECRETARY, "adopted", ["took_part"], []),
+    ],
+)
+def test_nobody_decides_on_a_proposal_in_which_they_took_part(
+    actor: Actor, status: str, before: list[str], allowed: list[str]
+) -> None:
+    standing = Standing(**dict.fromkeys(before, True))
+    proposal = a_proposal(member_id=None)
+    assert standing.open_to(actor, proposal, ProposalStatus(status)) == allowed
+
+
+def test_only_the_organ_withdraws_its_own_proposal() -> None:
+    assert Standing().open_to(SECRETARY, a_proposal(), ProposalStatus.NOTICE) == []

@@ -1,0 +1,79 @@
+"""What can be joined, what collides, and who waits for whom (Art. 27)."""
+
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+
+from services.amendments.convention.domain.changes import InsertProvision, RepealProvision
+from services.amendments.convention.domain.rules import SetRule
+from services.amendments.proposals.domain.fitting import Amendment
+from services.amendments.proposals.domain.lifecycle import ProposalStatus
+from services.amendments.proposals.domain.merging import joined
+from services.amendments.proposals.domain.proposal import Proposal
+from services.amendments.proposals.domain.rivalry import first_of
+from services.amendments.proposals.domain.tally import Tally
+from shared.kernel.ratio import Ratio
+from tests.unit.amendments.ballots import NOW, a_proposal
+from tests.unit.amendments.convention.test_changes import BASE, NEW, a_draft
+
+
+@pytest.mark.parametrize(
+    ("ours", "theirs", "both"),
+    [
+        ("A b", "a B", "A B"),
+        ("a b c", "a b d", "a b c d"),
+        ("A B", "a x b", "A x B"),
+        ("A b", "b", None),
+        ("a b c", "c a b", None),
+        ("a", "b", None),
+    ],
+)
+def test_changes_of_different_paragraphs_are_joined(
+    ours: str, theirs: str, both: str | None
+) -> None:
+    found = joined("a\nb", ours.replace(" ", "\n"), theirs.replace(" ", "\n"))
+    assert found == (both and both.replace(" ", "\n"))
+
+
+@pytest.mark.parametrize(
+    "other", [RepealProvision("ch_1"), InsertProvision("art_2-1", NEW, "ch_2")]
+)
+def test_a_new_article_collides_with_what_takes_its_place_in_the_chapter(
+    other: RepealProvision | InsertProvision,
+) -> None:
+    new = Amendment(a_draft(InsertProvision("art_2-1", NEW)), BASE.text)
+    assert new.collides(Amendment(a_draft(other), BASE.text), BASE)
+
+
+def test_a_rule_that_both_state_collides_only_if_one_changes_it() -> None:
+    key = "amendment.adoption"
+    same, higher = (
+        Amendment(a_draft(rules=(SetRule(key, value),)), BASE.text)
+        for value in (BASE.rulebook.ratio(key), Ratio(3, 4))
+    )
+    assert (same.collides(same, BASE), same.collides(higher, BASE)) == (False, True)
+
+
+def one(status: str, votes: int = 0, day: int = 0) -> Proposal:
+    return replace(
+        a_proposal(),
+        status=ProposalStatus(status),
+        tally=Tally(61, votes, 0, 0, 41, reached=True) if votes else None,
+        created_at=NOW + timedelta(days=day),
+    )
+
+
+@pytest.mark.parametrize(
+    ("later", "first"),
+    [
+        (one("adopted", 47), one("adopted", 58, day=1)),
+        (one("adopted", 47, day=1), one("adopted", 47)),
+        (one("adopted", 58), one("open")),
+        (one("notice"), one("adopted", 47)),
+        (one("adopted"), one("notice")),
+        (one("adopted"), one("gathering")),
+    ],
+)
+def test_only_one_of_two_waits_for_the_other(later: Proposal, first: Proposal) -> None:
+    assert (first_of(later, [first], NOW), first_of(first, [later], NOW)) == (first, None)

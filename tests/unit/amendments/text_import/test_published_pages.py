@@ -1,0 +1,175 @@
+"""Published pages of other industries, as people save them."""
+
+import pytest
+
+from services.amendments.convention.domain.headings import ProvisionKind
+from services.amendments.convention.domain.provision import citation
+from services.amendments.text_import.domain.proposed_marks import OTHER_LANGUAGE
+from services.amendments.text_import.domain.text import PublishedText, read_published_text
+from services.amendments.text_import.errors import PublishedTextUnreadable
+
+ENGLISH = """\
+Code of Conduct of the Freight Industry
+
+Contents
+Part One General ......... 1
+Part Two Final provisions ... 4
+
+PART ONE
+GENERAL
+Section 1.Purpose
+This code is made to keep freight safe.
+Section 2
+Duties
+Members shall:
+(a) deliver on time;
+(b) not overload, which means:
+(i) no more than 40 tonnes;
+(ii) no passengers;
+(c) train drivers.
+Section 3 Amendments
+This code is amended if two thirds of all members agree.
+Part Two Final provisions
+Section 4 Force
+This code is in force from its publication.
+The Freight Association
+London, 3 March 2026
+"""
+CHINESE = """\
+货运行业自律公约
+目录
+第一编 总则
+第一章 一般规定
+第二章 义务
+第二编 附则
+第三章 施行
+
+第一编 总则
+第一章 一般规定
+第1条为建立自律机制，制定本公约。
+第二章 义务
+第2条
+成员应当：
+（1）守法；
+（2）诚信。
+第二编
+附则
+第三章 施行
+第3条 本公约自公布之日起施行。
+货运行业协会
+二〇二六年三月一日
+"""
+
+
+def wordings(read: PublishedText) -> dict[str, str | None]:
+    """The binding text of each provision."""
+    return {p.id: p.texts[read.text.binding] for p in read.text.provisions}
+
+
+def test_an_english_code_with_parts_letters_titles_contents_and_a_signature_is_read() -> None:
+    """It is binding in English, and has no Chinese text."""
+    read = read_published_text(ENGLISH, {"en": "Code of Conduct"})
+    assert wordings(read) == {
+        "ch_1": "GENERAL",
+        "art_1": "Purpose\nThis code is made to keep freight safe.",
+        "art_2": "Duties\nMembers shall:",
+        "art_2_1": "deliver on time;",
+        "art_2_2": "not overload, which means:",
+        "art_2_2_1": "no more than 40 tonnes;",
+        "art_2_2_2": "no passengers;",
+        "art_2_3": "train drivers.",
+        "art_3": "Amendments\nThis code is amended if two thirds of all members agree.",
+        "ch_2": "Final provisions",
+        "art_4": "Force\nThis code is in force from its publication.",
+    }
+    assert {p.texts["zh"] for p in read.text.provisions} == {None}
+    assert [(part.first_line, part.last_line) for part in read.left_out] == [(1, 5), (24, 25)]
+    labels = [read.text.label(read.text.get(id), "en") for id in ("ch_2", "art_2", "art_2_2")]
+    assert labels == ["Part Two", "Section 2", "(b)"]
+
+
+def test_a_chinese_text_with_parts_chapters_and_a_signature_is_read() -> None:
+    read = read_published_text(CHINESE, {"zh": "货运行业自律公约"})
+    assert wordings(read) == {
+        "ch_1": "总则",
+        "ch_1_1": "一般规定",
+        "art_1": "为建立自律机制，制定本公约。",
+        "ch_1_2": "义务",
+        "art_2": "成员应当：",
+        "art_2_1": "守法；",
+        "art_2_2": "诚信。",
+        "ch_2": "附则",
+        "ch_2_3": "施行",
+        "art_3": "本公约自公布之日起施行。",
+    }
+    section = read.text.get("ch_2_3")
+    assert (section.kind, read.text.label(section, "zh")) == (ProvisionKind.SECTION, "第三章")
+    assert read.text.get("art_3").parent == "ch_2_3"
+    assert citation("ch_2_3") == "chapter 2, section 3"
+
+
+def faults(page: str, **titles: str) -> dict[str, str]:
+    """The reason for each line that is refused."""
+    with pytest.raises(PublishedTextUnreadable) as refusal:
+        read_published_text(page, {"zh": titles.get("zh"), "en": titles.get("en")})
+    lines = page.split("\n")
+    return {lines[error["line"] - 1]: str(error["code"]) for error in refusal.value.errors}
+
+
+def test_headings_of_an_unknown_form_can_be_named_or_marked() -> None:
+    page = "第一款 守法。\n第二款 诚信。"
+    assert "第二款 诚信。" in faults(page, zh="规则")
+    named = read_published_text(page, {"zh": "规则"}, {"zh": {ProvisionKind.ARTICLE: "第{一}款"}})
+    assert wordings(named) == {"art_1": "守法。", "art_2": "诚信。"}
+    marked = read_published_text("# 第一款 守法。\n# 第二款 诚信。", {"zh": "规则"})
+    assert wordings(marked) == {"art_1": "第一款 守法。", "art_2": "第二款 诚信。"}
+
+
+def test_a_broken_line_is_no_title_and_a_repeated_text_is_no_table_of_contents() -> None:
+    broken = faults(ENGLISH.replace("if two", "if\ntwo"), en="Code")
+    assert broken["This code is amended if"].startswith("neither a heading")
+    twice = faults(CHINESE[CHINESE.index("第一编 总则\n第一章 一般规定\n第1条") :] * 2, zh="公约")
+    assert "a repeated number, or a number out of order" in twice.values()
+
+
+def test_a_chinese_text_is_not_left_out_in_silence_because_its_title_is_missing() -> None:
+    page = "Article 1 Be fair.\nArticle 2 Be kind.\n第一条 公平。\n第二条 友善。"
+    assert faults(page, en="Code") == {"第一条 公平。": OTHER_LANGUAGE}
+
+
+def test_an_english_text_is_not_taken_for_a_chinese_one() -> None:
+    """The title says which one is binding."""
+    assert "no chapter or article in Chinese" in faults(ENGLISH, zh="Code").values()
+
+
+BYLAWS = """\
+ARTICLE I NAME
+Section 1. The name of this body is the Guild.
+ARTICLE II MEMBERS
+Section 1. Every baker can be a member who:
+(a) pays the dues;
+(b) keeps the rules.
+Section 2. Members vote in person.
+Adopted on May 3, 2024
+"""
+
+
+def test_sections_of_articles_are_their_items_and_can_have_lists() -> None:
+    assert wordings(read_published_text(BYLAWS, {"en": "Bylaws"})) == {
+        "art_1": "NAME",
+        "art_1_1": "The name of this body is the Guild.",
+        "art_2": "MEMBERS",
+        "art_2_1": "Every baker can be a member who:",
+        "art_2_1_1": "pays the dues;",
+        "art_2_1_2": "keeps the rules.",
+        "art_2_2": "Members vote in person.",
+    }
+
+
+def test_a_number_in_another_form_is_a_part_of_an_item_only_if_it_begins_or_continues_a_list() -> (
+    None
+):
+    items = "第一条 成员应当：\n（一）守法：\n（{}）纳税；\n（{}）持证。\n（二）诚信。\n第二条 自公布之日起施行。"
+    read = read_published_text(items.format(1, 2), {"zh": "公约"})
+    assert [p.texts["zh"] for p in read.text.within("art_1_1")] == ["守法：", "纳税；", "持证。"]
+    assert "（3）持证。" in faults(items.format(1, 3), zh="公约")

@@ -1,0 +1,53 @@
+"""Twenty codes that were written without knowledge of the reader. A language model wrote and marked them."""
+
+import re
+
+import pytest
+
+from services.amendments.optional.formats.markdown import as_marks
+from services.amendments.text_import.domain.text import read_published_text
+from tests.support.data import DATA
+from tests.unit.amendments.text_import.test_outline import checked, letters, title_of
+
+DECISIONS = {
+    "01-web": (2, 0),
+    "02-pdf": (13, 0),
+    "03-yi-er-san": (3, 0),
+    "04-decimal": (4, 2),
+    "05-toc-sections": (1, 0),
+    "06-annex-anew": (8, 2),
+    "07-gaps": (2, 0),
+    "08-bare-headings": (8, 3),
+    "09-traditional": (0, 0),
+    "10-notice-anew": (3, 0),
+    "11-us-bylaws": (3, 0),
+    "12-uk-decimal": (2, 0),
+    "13-pdf": (11, 0),
+    "14-no-numbers": (2, 0),
+    "15-parts": (5, 12),
+    "16-recitals": (8, 0),
+    "17-principles": (4, 0),
+    "18-section-sign": (0, 0),
+    "19-interleaved": (0, 0),
+    "20-one-after-other": (4, 0),
+}
+"""For each code: about how many lines the reader asks, and how many others have another mark in the end."""
+
+
+@pytest.mark.parametrize("name", DECISIONS)
+def test_a_code_is_entered_whole_and_what_is_law_is_never_guessed_wrong_in_silence(
+    name: str,
+) -> None:
+    page, final = (
+        (DATA / "codes" / f"{name}{end}").read_text("utf-8") for end in (".txt", ".marked.txt")
+    )
+    proposed, doubts = checked(page)
+    sure = [line.rstrip("-") for line in proposed.split("\n") if not line.startswith("?")]
+    unasked = [line for line in sure if f"\n{line}" not in f"\n{final}"]
+    assert (len(doubts), len(unasked)) == DECISIONS[name], proposed
+    law = re.sub("(?m)^// .*", "", final)
+    for mark, _, words in (line.partition(" ") for line in unasked):
+        assert mark != "//"
+        assert words in law
+    text = read_published_text(final, title_of(final)).text
+    assert sorted(letters(as_marks(text, "zh") + as_marks(text, "en"))) == sorted(letters(law))

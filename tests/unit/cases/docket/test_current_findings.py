@@ -1,0 +1,60 @@
+"""What stands after the entries of a docket (Art. 22, 23)."""
+
+from dataclasses import replace
+
+import pytest
+
+from services.cases.docket.domain.acts import (
+    Decision,
+    Discontinuance,
+    Finding,
+    Findings,
+    Reconsideration,
+    Said,
+    Service,
+)
+from services.cases.docket.domain.standing import Standing, standing_of
+from tests.unit.cases.examples import a_finding, an_allegation
+
+SERVED = Service([an_allegation(1, "art_13"), an_allegation(2, "art_14")])
+BOTH = {1: "art_13", 2: "art_14"}
+
+
+def after(*later: Said) -> Standing:
+    """What stands if two breaches were found in entry 2."""
+    return standing_of(enumerate([SERVED, Findings([a_finding(1), a_finding(2)]), *later], 1))
+
+
+def changing(*findings: Finding) -> Reconsideration:
+    return Reconsideration("replaced", findings=findings)
+
+
+@pytest.mark.parametrize(
+    ("review", "breaches", "measure"),
+    [
+        (Reconsideration("confirmed"), BOTH, "cancellation"),
+        (Reconsideration("replaced"), BOTH, "circular"),
+        (Reconsideration("annulled"), {}, None),
+        (Reconsideration("replaced", measure="none"), BOTH, None),
+        (changing(a_finding(1, breach=False)), {2: "art_14"}, "cancellation"),
+        (changing(a_finding(1, breach=False), a_finding(2, adverse=False)), {2: "art_14"}, None),
+    ],
+)
+def test_a_measure_stays_as_long_as_a_finding_allows_it_unless_the_review_names_another(
+    review: Reconsideration, breaches: dict[int, str], measure: str | None
+) -> None:
+    stands = after(Decision("cancellation"), review)
+    assert (stands.breaches, stands.measure) == (breaches, measure)
+    assert stands.imposed_in == (3 if measure == "cancellation" else 4)
+
+
+def test_another_provision_adds_to_what_stood_and_stays_until_a_finding_names_a_third() -> None:
+    before, other = after(Decision("circular")), changing(replace(a_finding(1), provision="art_9"))
+    stands = before.after(other)
+    assert (stands.adds_to(before), stands.is_heavier_than(before)) == (True, False)
+    assert stands.after(changing(a_finding(1))).applied == [("art_14", 1), ("art_9", 1)]
+
+
+def test_a_case_that_ends_without_a_decision_has_no_findings() -> None:
+    stands = after(Discontinuance())
+    assert (stands.found, stands.applied) == ([], [("art_13", 1), ("art_14", 1)])

@@ -1,0 +1,51 @@
+"""A notice says what was decided, and for what the unit has time (Art. 22, 23)."""
+
+from datetime import UTC, date, datetime
+
+import pytest
+
+from services.cases.docket.domain.acts import (
+    NOTHING,
+    Decision,
+    Discontinuance,
+    Due,
+    Reconsideration,
+    Said,
+)
+from services.cases.docket.domain.lifecycle import DEADLINES, ORGAN_DEADLINES
+from services.cases.docket.domain.matter import Deadline
+from services.cases.docket.domain.news import TERMS, outcome_of, term_of
+
+
+def running(word: str, day: int) -> Deadline:
+    ends_at = datetime(2026, 3, day, 16, tzinfo=UTC)
+    return Deadline(f"violation.{word}_term", "23", date(2026, 3, day), ends_at, None)
+
+
+@pytest.mark.parametrize(
+    ("said", "outcome"),
+    [
+        (Decision("cancellation"), "cancellation"),
+        (Decision(None), "no_measure"),
+        (Discontinuance(), "discontinued"),
+        (Reconsideration("annulled"), "annulled"),
+        (NOTHING, None),
+    ],
+)
+def test_each_end_of_a_case_has_an_outcome(said: Said, outcome: str | None) -> None:
+    assert outcome_of(said) == outcome
+
+
+def test_the_term_is_that_of_the_unit_and_not_of_the_organ() -> None:
+    assert (
+        term_of([running("publication", 20), running("reconsideration", 20)]) == "reconsideration"
+    )
+    assert term_of([running("investigation", 20)]) is None
+    assert term_of([], Due("violation.hearing_term", date(2026, 3, 20))) == "hearing"
+
+
+def test_each_term_of_a_unit_in_a_report_or_case_has_a_word() -> None:
+    of_units = {
+        rule for rule in DEADLINES.keys() - ORGAN_DEADLINES if rule.startswith("violation.")
+    }
+    assert of_units == TERMS.keys()

@@ -1,0 +1,39 @@
+"""The day of a cancellation (Art. 23)."""
+
+from datetime import timedelta
+from zoneinfo import ZoneInfo
+
+import pytest
+
+from services.cases.docket.domain.acts import Decision, Effect
+from services.cases.docket.domain.expulsion import day_of_effect, was_stayed
+from services.cases.docket.domain.lifecycle import VIOLATION_CASE, Action, CaseStatus
+from services.cases.docket.domain.review import RECONSIDERATION
+from shared.kernel.rulebook import REFERENCE_RULEBOOK
+from tests.unit.cases.examples import TODAY, a_deadline, a_matter, an_entry
+
+ZONE = ZoneInfo("Asia/Shanghai")
+DAY = timedelta(days=1)
+
+
+@pytest.mark.parametrize(
+    ("named", "has_ended", "days"),
+    [(15, False, 15), (16, False, 41), (50, False, 50), (16, True, 16)],
+)
+def test_a_day_after_the_last_day_to_ask_stays_after_it(
+    named: int, has_ended: bool, days: int
+) -> None:
+    decision = an_entry(Action.DECISION, Decision("cancellation", TODAY + named * DAY))
+    effects = [an_entry(Action.EFFECT, Effect("ended"))] * has_ended
+    moved = [a_deadline(RECONSIDERATION, 40)]
+    case = a_matter(VIOLATION_CASE, {}, decision, *effects, deadlines=moved)
+    assert day_of_effect(case, REFERENCE_RULEBOOK, ZONE) == TODAY + days * DAY
+
+
+@pytest.mark.parametrize("action", [Action.RECONSIDERATION_REQUEST, Action.REOPENING])
+def test_an_ending_at_midnight_does_not_count_after_a_request_of_the_day_before(
+    action: Action,
+) -> None:
+    case = a_matter(VIOLATION_CASE, {}, an_entry(action), status=CaseStatus.RECONSIDERATION)
+    is_request = action is Action.RECONSIDERATION_REQUEST
+    assert [was_stayed(case, day, ZONE) for day in (TODAY, TODAY + DAY)] == [False, is_request]

@@ -1,0 +1,33 @@
+"""How the organ reaches whoever reported (Art. 22)."""
+
+import pytest
+
+from services.cases.docket.domain.lifecycle import REPORT, Action, Capacity
+from services.cases.docket.domain.reporters import BY_POST, Sender, addresses_to_tell
+from shared.kernel.actor import Subject
+from tests.unit.cases.examples import OFFICER, A, a_matter
+
+WANG = Subject("https://id.example", "wang@home.example")
+
+
+@pytest.mark.parametrize(
+    ("holder", "action", "author", "told"),
+    [
+        (str(WANG), Action.QUESTION, OFFICER, [WANG.sub]),
+        (str(WANG), Action.ANSWER, None, [WANG.sub]),
+        (str(WANG), Action.RESPONSE, WANG, []),
+        (str(WANG), Action.OPENING, OFFICER, []),
+        ("https://id.example 4711", Action.ANSWER, None, []),
+        (BY_POST, Action.ANSWER, None, []),
+        (A, Action.ANSWER, None, []),
+    ],
+)
+def test_a_person_with_an_address_hears_of_what_others_write_to_them(
+    holder: str, action: Action, author: Subject | None, told: list[str]
+) -> None:
+    report = a_matter(REPORT, {holder: Capacity.INFORMANT})
+    assert addresses_to_tell(report, REPORT.rules[action].visible_to, author) == told
+
+
+def test_the_street_of_a_sender_is_secret_but_not_the_town() -> None:
+    assert Sender("王芳", "北京市\n东城区示例街1号").secrets == {"王芳", "东城区示例街1号"}

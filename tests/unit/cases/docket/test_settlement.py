@@ -1,0 +1,95 @@
+"""Settlement of disputes (Art. 21)."""
+
+from datetime import date
+from typing import Any
+
+import pytest
+
+from services.cases.docket.domain.acts import Acceptance, Extension, Offer, OfferRefusal
+from services.cases.docket.domain.lifecycle import DISPUTE, Action, Capacity
+from services.cases.docket.domain.matter import Entry, Matter
+from services.cases.docket.domain.settlement import (
+    agreed_last_day,
+    all_consent_to_mediation,
+    open_offer,
+    result_of,
+)
+from services.cases.docket.errors import OfferNotOpen
+from tests.unit.cases.examples import A, B, C, a_matter, an_entry
+
+TERM = "dispute.answer_term"
+ALL = dict.fromkeys((A, B, C), Capacity.PARTY)
+
+
+def an_offer(by: str | None = A, to: list[str] | None = None, settles: Any = "all") -> Entry[Any]:
+    return an_entry(Action.OFFER, Offer(to, settles), by)
+
+
+def accepted(by: str, offer: int = 1) -> Entry[Any]:
+    return an_entry(Action.ACCEPTANCE, Acceptance(offer), by)
+
+
+def after(*entries: Entry[Any]) -> Matter:
+    return a_matter(DISPUTE, ALL, *entries)
+
+
+def test_dispute_is_settled_when_every_other_party_has_accepted() -> None:
+    one = after(an_offer(), accepted(B))
+    assert result_of(one, open_offer(one, 1, C)) is None
+    both = after(an_offer(), accepted(B), accepted(C))
+    assert result_of(both, open_offer(both, 1, C)) is Action.SETTLEMENT
+
+
+@pytest.mark.parametrize("offer", [an_offer(to=[B]), an_offer(settles="part")])
+def test_offer_to_some_parties_or_about_a_part_settles_the_dispute_in_part(
+    offer: Entry[Any],
+) -> None:
+    matter = after(offer, accepted(B), accepted(C))
+    assert result_of(matter, open_offer(matter, 1, B)) is Action.PARTIAL_SETTLEMENT
+
+
+def test_new_offer_replaces_the_previous_one_of_its_author() -> None:
+    matter = after(an_offer(), an_offer(B), an_offer())
+    assert open_offer(matter, 2, A).member_id == B
+    assert open_offer(matter, 3, B).number == 3
+    for number, unit in ((1, B), (2, B), (3, A), (4, B)):
+        with pytest.raises(OfferNotOpen):
+            open_offer(matter, number, unit)
+
+
+def test_offer_of_a_mediator_needs_acceptance_by_every_party() -> None:
+    matter = after(an_offer(None), accepted(A), accepted(B))
+    assert result_of(matter, matter.entries[0]) is None
+
+
+def test_mediation_needs_the_consent_of_every_party() -> None:
+    consents = [an_entry(Action.MEDIATION_CONSENT, by=unit) for unit in (A, B, C)]
+    assert not all_consent_to_mediation(after(*consents[:2]))
+    assert all_consent_to_mediation(after(*consents))
+
+
+def test_a_refused_or_settled_offer_is_over() -> None:
+    """Its author can make another one. A second click on the same offer settles nothing again."""
+    refused = an_entry(Action.OFFER_REFUSAL, OfferRefusal(1), B)
+    settled = an_entry(Action.PARTIAL_SETTLEMENT, Acceptance(1))
+    for over in (refused, settled):
+        with pytest.raises(OfferNotOpen):
+            open_offer(after(an_offer(), over), 1, C)
+
+
+def test_a_party_can_take_its_consent_to_mediation_back() -> None:
+    consents = [an_entry(Action.MEDIATION_CONSENT, by=unit) for unit in (A, B, C)]
+    refusal = an_entry(Action.MEDIATION_REFUSAL, by=B)
+    assert not all_consent_to_mediation(after(*consents[:2], refusal, consents[2]))
+    assert all_consent_to_mediation(after(refusal, *consents))
+
+
+def test_an_extension_needs_every_party_and_ends_on_the_earliest_day() -> None:
+    def asked(by: str, day: int) -> Entry[Any]:
+        return an_entry(Action.EXTENSION, Extension(TERM, date(2026, 12, day)), by)
+
+    last = Extension(TERM, date(2026, 12, 20))
+    assert agreed_last_day(after(asked(A, 5)), last, B) is None
+    assert agreed_last_day(after(asked(A, 5), asked(A, 15), asked(B, 25)), last, C) == date(
+        2026, 12, 15
+    )

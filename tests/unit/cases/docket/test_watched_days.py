@@ -1,0 +1,71 @@
+"""Lines that begin with a day, as people type them."""
+
+from datetime import date, datetime
+from zoneinfo import ZoneInfo
+
+import pytest
+
+from services.cases.docket.domain.watched_days import MOST_OF_LINE, Line, lines_in, reminders_before
+
+FIRST_ON, MARCH = date(2026, 10, 1), date(2027, 3, 1)
+
+
+@pytest.mark.parametrize("before", ["", "　 ", "1. ", "1.", "12、", "（一）", "(a) ", "- ", "• ", "①", "第二期：", "2.1 "])  # fmt: skip
+def test_a_bullet_or_a_number_can_stand_before_the_day(before: str) -> None:
+    assert lines_in(f"{before}2027.3.1 付款", FIRST_ON) == [Line(MARCH, "2027.3.1 付款")]
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "2027-03-01 B pays.",
+        "2027/3/1: 10,000 yuan",
+        "2027.3.1付款",
+        "２０２７－０３－０１　付款",
+        "２０２７年３月１日前付款",
+        "2027 年 3 月 1 号，付款",
+        "2027年3月1日一次付清",
+        "二〇二七年三月一日前付款",
+    ],
+)
+def test_a_day_counts_in_each_usual_spelling(line: str) -> None:
+    assert lines_in(f"协议如下：\r\n{line}\r\n完", FIRST_ON) == [Line(MARCH, line)]
+
+
+def test_chinese_numerals_have_tens() -> None:
+    days = lines_in(
+        "二〇二七年十月十日付\n二〇二七年十二月三十一日付\n二零二七年十一月二十日付", FIRST_ON
+    )
+    assert [str(line.due_on) for line in days] == ["2027-10-10", "2027-12-31", "2027-11-20"]
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "It pays on 2027-03-01 at noon.",
+        "2026-09-30 is over",
+        "2027-02-30 never comes",
+        "2027-13-01 never comes",
+        "9999-12-31 is no promise",
+        "2027-03-011 is a number",
+        "2027.3.1.5 is a version",
+        "12027-03-01 is a number",
+        "2027年3月底付款",
+        "2027-03-11\nA day alone dates a letter",
+        "2027年3月11日。",
+        None,
+    ],
+)
+def test_other_lines_are_not_watched(text: str | None) -> None:
+    assert lines_in(text, FIRST_ON) == []
+
+
+def test_a_long_line_is_shortened() -> None:
+    (line,) = lines_in(f"2027-03-01 {'付' * 5000}", FIRST_ON)
+    assert len(line.words) <= MOST_OF_LINE
+
+
+def test_only_coming_reminders_are_left() -> None:
+    zone = ZoneInfo("Asia/Shanghai")
+    left = reminders_before(MARCH, datetime(2027, 2, 22, 9, tzinfo=zone), zone)
+    assert [f"{at.astimezone(zone):%d %H}" for at in left] == ["26 09", "01 09"]

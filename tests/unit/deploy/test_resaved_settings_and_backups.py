@@ -1,0 +1,85 @@
+"""Settings that Notepad has saved, and backups that were packed again."""
+
+import subprocess
+from pathlib import Path
+from zipfile import BadZipFile, ZipFile
+
+import pytest
+
+from deploy.backups.backup_file import BackupFile
+from deploy.small import checks, settings
+from deploy.small.system import RELEASE, Stop
+from tests.support.packing import packed_again
+
+TEXT = "NOTIFICATIONS_MAIL_FROM='协会 <a@b.cn>'\n# 备注\nPOSTGRES_PASSWORD=ab\n"
+VALUES = {"NOTIFICATIONS_MAIL_FROM": "协会 <a@b.cn>", "POSTGRES_PASSWORD": "ab"}
+WINDOWS = TEXT.replace("\n", "\r\n")
+SAVED = {
+    "Unicode": f"\ufeff{WINDOWS}".encode("utf-16-le"),
+    "Unicode big endian": f"\ufeff{WINDOWS}".encode("utf-16-be"),
+    "ANSI": WINDOWS.encode("gbk"),
+    "UTF-8": WINDOWS.encode("utf-8-sig"),
+    "only the line ends": WINDOWS.encode(),
+}
+ENTRIES = {"cases/matters": b"rows", "revisions.json": b"{}", "server/.env": b"A=1"}
+
+
+@pytest.mark.parametrize("content", SAVED.values(), ids=list(SAVED))
+def test_a_small_server_reads_settings_and_writes_them_for_systemd(
+    content: bytes, tmp_path: Path
+) -> None:
+    file = tmp_path / "env"
+    file.write_bytes(content)
+    assert settings.read(file) == VALUES
+    (warning,) = checks.of_settings(file)
+    assert f"{file} was saved in a format of Windows" in str(warning)
+    settings.write(VALUES, file)
+    assert (file.read_bytes(), list(checks.of_settings(file))) == (TEXT.encode(), [])
+    assert file.stat().st_mode & 0o777 == 0o600
+
+
+@pytest.mark.parametrize(
+    "content", ["A=1".encode("utf-16-le"), "A=Société".encode("cp1252"), "A=協會".encode("big5")]
+)
+def test_an_unclear_encoding_is_not_guessed(content: bytes, tmp_path: Path) -> None:
+    (tmp_path / "env").write_bytes(content)
+    with pytest.raises(Stop, match=r"env is unclear.*UTF-8"):
+        settings.read(tmp_path / "env")
+
+
+@pytest.mark.parametrize("name", SAVED)
+def test_make_env_keeps_the_secrets_or_names_the_encoding(name: str, tmp_path: Path) -> None:
+    file = tmp_path / "env"
+    file.write_bytes(SAVED[name])
+    command = ["sh", str(RELEASE / "deploy/docker/make-env"), "demo"]
+    done = subprocess.run(command, env={"ENV_FILE": str(file)}, capture_output=True, check=False)
+    if name in ("UTF-8", "only the line ends"):
+        assert (done.returncode, file.read_bytes().startswith(TEXT.encode())) == (0, True)
+    else:
+        assert (done.returncode, file.read_bytes()) == (1, SAVED[name])
+        assert b"is not in UTF-8" in done.stderr
+
+
+def packed(file: Path, *tops: str) -> Path:
+    with ZipFile(file, "w") as archive:
+        for top in tops:
+            for name, content in ENTRIES.items():
+                archive.writestr(top + name, content)
+    return file
+
+
+@pytest.mark.parametrize("slash", ["/", "\\"])
+@pytest.mark.parametrize("top", ["", "./", "备份/", "Desktop/gongyue (1)/"])
+def test_a_backup_that_was_packed_again_has_its_entries(
+    top: str, slash: str, tmp_path: Path
+) -> None:
+    again = packed_again(packed(tmp_path / "first.zip", ""), tmp_path / "again.zip", top, slash)
+    with BackupFile(again) as archive:
+        assert [(name, archive.read(name)) for name in archive.namelist()] == list(ENTRIES.items())
+        assert archive.testzip() is None
+
+
+@pytest.mark.parametrize("tops", [(), ("monday/", "tuesday/")])
+def test_a_file_needs_exactly_one_backup(tops: tuple[str, ...], tmp_path: Path) -> None:
+    with pytest.raises(BadZipFile):
+        BackupFile(packed(tmp_path / "file.zip", *tops))

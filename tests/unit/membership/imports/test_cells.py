@@ -1,0 +1,104 @@
+"""What people and spreadsheet programs write into the cells of a list."""
+
+from datetime import date
+
+import pytest
+
+from services.membership.imports.domain.cells import day_in
+from services.membership.members.domain.cells import GARBLED, Cell, NotText, plain, text_of
+from services.membership.register.errors import Problem
+from shared.kernel.list_columns import known_sectors
+
+DAY = date(2014, 8, 21)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        *("2014-08-21", "2014/8/21", "2014.8.21", "20140821", "2014 8 21", "２０１４－８－２１"),
+        *("2014年8月21日", "2014 年 08 月 21 号", "二〇一四年八月二十一日", "2014年8月21"),
+        *("2014/8/21 0:00", "2014-08-21 00:00:00", "2014-08-21T00:00:00Z", "2014-08-21 9:30"),
+        *("21 August 2014", "Aug 21, 2014", "21-Aug-2014", "August 21st 2014", "21/08/2014"),
+        *("8/21/2014", "21.8.2014"),
+    ],
+)
+def test_a_day_is_read_in_every_spelling_that_leaves_no_doubt(text: str) -> None:
+    assert day_in(text) == DAY
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        *("", "2014", "2014-08", "2014年8月", "3/9/2005", "14-8-21", "21-Aug-14", "2014-02-30"),
+        *("41872", "2014-08-21 or 22", "8 Augustus 2014", "1 May 2 2014", "201408211"),
+    ],
+)
+def test_no_day_is_guessed(text: str) -> None:
+    assert day_in(text) is None
+
+
+def test_tens_in_chinese_numerals_are_read() -> None:
+    assert day_in("二〇二〇年十月十日") == date(2020, 10, 10)
+    assert day_in("二〇二〇年十二月三十日") == date(2020, 12, 30)
+
+
+@pytest.mark.parametrize(
+    ("cell", "text"),
+    [
+        ('="91110108DNA1THJP8K"', "91110108DNA1THJP8K"),
+        ("'91110108K5R90PAM39", "91110108K5R90PAM39"),
+        ("'+86 10 1234", "+86 10 1234"),
+        ("\u200b 甲公司\xa0", "甲公司"),
+        ("'t Hooft Ltd.", "'t Hooft Ltd."),
+        ('="A"&"B"', '="A"&"B"'),
+        ("'", "'"),
+    ],
+)
+def test_the_protection_from_a_spreadsheet_program_is_no_part_of_a_text(
+    cell: str, text: str
+) -> None:
+    assert plain(cell) == text
+
+
+@pytest.mark.parametrize(
+    ("column", "cell", "text"),
+    [
+        ("acceded_on", 20140821, "20140821"),
+        ("acceded_on", DAY, "2014-08-21"),
+        ("contact_phone", 13800138000, "13800138000"),
+        ("contact_phone", 1062345678, Problem("contact_phone", NotText.NUMBER.value)),
+        ("identifier", 91110108, Problem("identifier", NotText.NUMBER.value)),
+        ("group", DAY, Problem("group", NotText.DAY.value)),
+        ("group", NotText.FAULT, Problem("group", NotText.FAULT.value)),
+    ],
+)
+def test_a_number_is_a_text_only_where_it_cannot_have_lost_digits(
+    column: str, cell: Cell, text: str | Problem
+) -> None:
+    """The telephone number 010 6234 5678 has lost its first zero."""
+    assert text_of(column, cell) == text
+
+
+@pytest.mark.parametrize(
+    "text", ["接入服务、Access  makers", "接入服务,b", "接入服务;b", "a b", "A / B", "a\nb"]
+)
+def test_sectors_are_separated_in_every_usual_way(text: str) -> None:
+    known = {"a": "a", "接入服务": "a", "b": "b", "accessmakers": "b"}
+    assert known_sectors(text, known) == ("a", "b")
+    assert known_sectors(f"{text};c", known) is None
+
+
+@pytest.mark.parametrize("encoding", ["gb18030", "cp1252"])
+@pytest.mark.parametrize("name", ["张磊", "北京澄岚网络科技有限公司", "欧阳明月"])
+def test_garbled_names_do_not_replace_good_ones(name: str, encoding: str) -> None:
+    """Excel and LibreOffice open a CSV file without byte order mark in the encoding of their country."""
+    garbled = name.encode().decode(encoding, "replace")
+    assert text_of("legal_name_zh", garbled) == Problem("legal_name_zh", GARBLED)
+    assert text_of("legal_name_zh", name) == name
+
+
+@pytest.mark.parametrize(
+    "name", ["联通", "Müller & Söhne", "鑫淼", "São Paulo – Ações", "龘龘龘", "株式会社テスト"]
+)
+def test_unusual_names_are_not_taken_for_garbled_ones(name: str) -> None:
+    assert text_of("legal_name_zh", name) == name

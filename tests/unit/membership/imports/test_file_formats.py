@@ -1,0 +1,61 @@
+"""Member lists as people save them. The files in the shared data folder stand for kinds."""
+
+import json
+from typing import Any
+
+import pytest
+
+from services.membership.imports.domain.columns import found_table
+from services.membership.imports.domain.csv_files import filled_rows
+from services.membership.imports.domain.list_problems import explained
+from services.membership.imports.domain.member_list import CheckedRow, checked_rows
+from services.membership.imports.errors import MemberListUnreadable
+from services.membership.imports.usecases.imports import READERS, media_type_of
+from tests.support.data import given
+from tests.support.register import SECTORS
+from tests.unit.membership.imports.test_member_list import KNOWN, TODAY
+
+EXPECTED: dict[str, Any] = json.loads(given("lists/expected.json"))
+NAMES = [name for name in EXPECTED if not name.startswith("convention")]
+KEYS = {"legal_name_zh", "legal_name_en", "legal_representative", "contact_email"}
+
+
+def read(data: bytes) -> list[CheckedRow]:
+    """The result of each row of a file."""
+    rows = list(filled_rows(READERS[media_type_of(data)](data, [])))
+    return list(checked_rows(found_table(rows), TODAY, KNOWN))
+
+
+def shown(row: CheckedRow) -> dict[str, str]:
+    """An entry, as the expected results have it."""
+    assert row.entry, row.problems
+    particulars = row.entry.particulars
+    return {
+        **{key: getattr(particulars, key) for key in KEYS},
+        "identifier": row.entry.identifier,
+        "sectors": ";".join(particulars.sectors),
+        "acceded_on": row.entry.acceded_on.isoformat(),
+    }
+
+
+@pytest.mark.parametrize("name", NAMES)
+def test_a_list_is_read_right_or_refused_with_the_cause(name: str) -> None:
+    expected = EXPECTED[name]
+    try:
+        rows = read(given(f"lists/{name}"))
+        said = {row.line: " ".join(map(str, row.problems)) for row in rows if row.problems}
+    except MemberListUnreadable as refusal:
+        rows, said = [], {1: str(refusal.facts["reason"])}
+    if expected["result"] == "read" or not said:
+        assert [shown(row) for row in rows] == expected["rows"]
+        return
+    (line, reason), *others = said.items()
+    assert not others
+    assert line == expected.get("line", line)
+    _, text = explained(reason)
+    for language in text:
+        assert any(word in language for word in expected["must_say"])
+
+
+def test_the_sectors_of_the_expected_results_exist() -> None:
+    assert set(KNOWN) == set(SECTORS)

@@ -1,0 +1,107 @@
+"""Workbooks with rows that are no units, merged cells and days as numbers."""
+
+from collections.abc import Sequence
+from datetime import date
+from typing import Any
+
+import pytest
+from openpyxl import Workbook
+
+from services.membership.imports.domain.cells import day_in
+from services.membership.imports.domain.columns import Table, found_table
+from services.membership.imports.domain.csv_files import filled_rows
+from services.membership.imports.domain.list_rows import MOST_NOTES
+from services.membership.imports.domain.member_list import ListEntry, checked_rows
+from services.membership.imports.usecases.workbooks import workbook_rows
+from tests.support.data import given
+from tests.unit.membership.examples import ANOTHER_IDENTIFIER, IDENTIFIER
+from tests.unit.membership.imports.workbook import workbook
+
+HEADER = ("单位名称", "信用代码", "行业", "法人", "邮箱", "入会日期")
+ONE = ("甲公司", IDENTIFIER, "应用服务", "张磊", "a@unit.example", date(2014, 8, 21))
+OTHER = ("乙公司", ANOTHER_IDENTIFIER, *ONE[2:])
+
+
+def table_of(data: bytes) -> Table:
+    return found_table(list(filled_rows(workbook_rows(data))))
+
+
+def sheet(*rows: Sequence[Any], merged: str = "", days: str = "") -> Table:
+    def shaped(book: Workbook) -> None:
+        for cells in merged.split():
+            book.worksheets[0].merge_cells(cells)
+        for cell in days.split():
+            book.worksheets[0][cell].number_format = "yyyy-mm-dd"
+
+    return table_of(workbook(*rows, shaped=shaped))
+
+
+def entries(table: Table) -> list[ListEntry]:
+    rows = list(checked_rows(table, date(2026, 12, 1), {"应用服务": "a", "接入服务": "b"}))
+    assert [row.problems for row in rows if row.problems] == []
+    return [row.entry for row in rows if row.entry]
+
+
+def test_notes_at_the_end_are_left_out_with_their_words() -> None:
+    table = table_of(given("lists/notes-at-end.xlsx"))
+    assert len(entries(table)) == 2
+    assert table.notes == [
+        "4: 合计 2",
+        "5: 注：以上名单截至2026年12月。",
+        "7: 制表人：李敏 审核人：王芳",
+    ]
+
+
+def test_a_name_on_two_lines_is_one_name() -> None:
+    (entry,) = entries(table_of(given("lists/name-on-two-lines.xlsx")))
+    assert entry.particulars.legal_name_zh == "广州示例信息技术股份有限公司"
+
+
+def test_title_and_column_names_can_be_on_each_page_of_a_long_list() -> None:
+    page = [("我们的伙伴",), HEADER, ONE]
+    table = found_table(list(enumerate(page * 100, start=1)))
+    assert (len(table.rows), len(table.notes), table.notes[0]) == (100, 199, "1: 我们的伙伴")
+    endless = found_table(list(enumerate([HEADER] * (MOST_NOTES + 2), start=1)))
+    assert len(endless.rows) == 1
+
+
+def test_column_names_in_another_order_are_not_passed_over() -> None:
+    assert len(sheet(HEADER, ONE, HEADER[::-1], OTHER[::-1]).rows) == 3
+
+
+def test_merged_cells_count_for_all_their_rows() -> None:
+    table = sheet(HEADER, ["长三角"], ONE, ["小计", 1], OTHER, merged="A2:F2 C3:C5 F3:F5")
+    assert [(e.particulars.sectors, e.acceded_on) for e in entries(table)] == [(("a",), ONE[5])] * 2
+    assert table.notes[0] == "2: 长三角"
+
+
+def test_a_unit_over_two_rows_is_one_unit_with_both_sectors() -> None:
+    table = sheet(HEADER, ONE, ["", "", "接入服务", "", "b@unit.example"], merged="A2:A3 B2:B3")
+    (entry,) = entries(table)
+    assert (entry.particulars.sectors, table.notes) == (("a", "b"), ["3: 接入服务 b@unit.example"])
+
+
+def test_two_units_with_one_merged_identifier_are_a_fault() -> None:
+    table = sheet(HEADER, ONE, OTHER, merged="B2:B3")
+    rows = checked_rows(table, date(2026, 12, 1), {"应用服务": "a"})
+    assert ([bool(row.problems) for row in rows], table.notes) == ([False, True], [])
+
+
+def test_column_names_can_have_two_rows() -> None:
+    upper = (*HEADER[:3], "法定代表人", "联系方式", "", "入会日期")
+    lower = ("", "", "", "姓名", "邮箱", "电话")
+    table = sheet(upper, lower, (*ONE[:5], "010-62345678", ONE[5]), merged="A1:A2 E1:F1")
+    assert entries(table)[0].particulars.contact_phone == "010-62345678"
+
+
+@pytest.mark.parametrize("days", ["", "F2"])
+def test_a_number_of_eight_digits_is_a_day_in_any_format_of_its_cell(days: str) -> None:
+    (entry,) = entries(sheet(HEADER, (*ONE[:5], 20140821), days=days))
+    assert entry.acceded_on == ONE[5]
+
+
+@pytest.mark.parametrize(
+    "text", ["2014\u201108\u201121", "\u200e2014\u200e/\u200e8/21", "2014\xad08\xad21", "2014 0821"]
+)
+def test_a_copied_day_is_read(text: str) -> None:
+    assert day_in(text) == ONE[5]

@@ -1,0 +1,37 @@
+"""Thirty lists as offices keep them. A model made them and their results without seeing the reader."""
+
+import json
+from datetime import date
+from typing import Any
+
+import pytest
+
+from services.membership.imports.domain.columns import found_table
+from services.membership.imports.domain.csv_files import filled_rows
+from services.membership.imports.domain.extras import with_extras
+from services.membership.imports.domain.member_list import checked_rows
+from services.membership.imports.usecases.imports import READERS, media_type_of
+from tests.support.data import given
+
+EXPECTED: dict[str, Any] = json.loads(given("offices/expected.json"))
+
+
+@pytest.mark.parametrize("name", EXPECTED)
+def test_each_row_is_a_member_or_has_a_fault_or_is_named_as_left_out(name: str) -> None:
+    data, expected = given(f"offices/{name}"), EXPECTED[name]
+    table = with_extras(found_table(list(filled_rows(READERS[media_type_of(data)](data, [])))))
+    rows = list(checked_rows(table, date(2026, 12, 31), {}))
+    assert [
+        {
+            "name": row.entry.particulars.legal_name_zh,
+            "identifier": row.entry.identifier,
+            "first_day": row.entry.acceded_on.isoformat() if row.entry.has_day else None,
+            "line": row.line,
+        }
+        for row in rows
+        if row.entry
+    ] == expected["members"]
+    assert [row.line for row in rows if row.problems] == expected["faulty"]
+    left_out = {int(note.partition(":")[0]) for note in table.notes}
+    assert left_out <= set(expected["no_members"])
+    assert set(expected["no_members"]) - left_out <= {table.line, table.line + 1}

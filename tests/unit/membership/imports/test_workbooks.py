@@ -1,0 +1,335 @@
+"""Reading member lists from XLSX workbooks, including hostile ones."""
+
+import io
+import random
+import struct
+import tracemalloc
+import zipfile
+from datetime import date, datetime, time
+from typing import Any
+
+import pytest
+from openpyxl import Workbook
+from openpyxl.styles import PatternFill
+
+from services.membership.imports.domain.cells import NumberedCells
+from services.membership.imports.domain.columns import COLUMNS, found_table
+from services.membership.imports.domain.csv_files import MOST_LINES, filled_rows
+from services.membership.imports.domain.member_list import CheckedRow, checked_rows
+from services.membership.imports.errors import MemberListUnreadable
+from services.membership.imports.usecases.limited_archive import NO_WORKBOOK, TOO_LARGE
+from services.membership.imports.usecases.workbooks import SEVERAL_SHEETS, workbook_rows
+from tests.support.register import SECTORS
+from tests.unit.membership.examples import ANOTHER_IDENTIFIER, IDENTIFIER
+from tests.unit.membership.imports.workbook import (
+    NAMESPACE,
+    SHEET,
+    renamed,
+    sheet_of,
+    with_parts,
+    with_shared_strings,
+    workbook,
+    xml_row,
+)
+
+KNOWN = {key: key for key in SECTORS}
+TODAY = date(2026, 3, 10)
+GOOD = ("甲公司", "A Co.", IDENTIFIER, "access_service", "张三", "a@b.example", "2005-03-09")
+OTHER = ("乙公司", "B Co.", ANOTHER_IDENTIFIER, "product_maker", "李四", "b@b.example")
+
+OTHER_ROW = (*OTHER, "2005-03-09")
+
+
+def read(data: bytes) -> list[NumberedCells]:
+    """All rows of a workbook."""
+    return list(workbook_rows(data))
+
+
+def check(data: bytes) -> list[CheckedRow]:
+    """The result of each row of a list in a workbook."""
+    return list(checked_rows(found_table(list(filled_rows(workbook_rows(data)))), TODAY, KNOWN))
+
+
+def refusal(data: bytes) -> str:
+    """The reason why a file cannot be read."""
+    with pytest.raises(MemberListUnreadable) as refused:
+        read(data)
+    return str(refused.value.facts["reason"])
+
+
+def problems(*rows: Any) -> dict[int, list[str]]:
+    """The problems of a list with these rows, by line."""
+    checked = check(workbook(COLUMNS, *rows))
+    return {row.line: [str(p) for p in row.problems] for row in checked if row.problems}
+
+
+def test_rows_keep_their_numbers_and_are_as_wide_as_the_header() -> None:
+    rows = read(workbook(COLUMNS, [], GOOD, ["只有名称"]))
+    assert rows[0] == (1, list(COLUMNS))
+    assert rows[2] == (3, list(GOOD))
+    assert rows[3] == (4, ["只有名称", *[""] * 6])
+
+
+@pytest.mark.parametrize(
+    "day",
+    [
+        date(2005, 3, 9),
+        datetime(2005, 3, 9, 13, 30),  # noqa: DTZ001 - spreadsheets have no time zones
+        "2005-03-09",
+        "2005/3/9",
+        "2005年3月9日",
+    ],
+)
+def test_a_day_is_a_date_cell_or_text_in_one_of_three_formats(day: object) -> None:
+    (row,) = check(workbook(COLUMNS, [*GOOD[:-1], day]))
+    assert row.entry is not None
+    assert row.entry.acceded_on == date(2005, 3, 9)
+
+
+@pytest.mark.parametrize(
+    ("identifier", "said"),
+    [
+        (911100006000373410, "identifier: a number, not text"),
+        (9.11100006000373e17, "identifier: a number, not text"),
+        (12345, "identifier: a number, not text"),
+        (True, "identifier: true or false, not text"),
+        ("#N/A", "identifier: a spreadsheet error"),
+        (time(9, 30), "identifier: a number, not text"),
+        (date(2005, 3, 9), "identifier: a date, not text"),
+        ("091110000600037341", "identifier: check digit"),
+        ("A" * 4096, "identifier: length"),
+        (None, "identifier: missing"),
+    ],
+)
+def test_an_identifier_must_be_text(identifier: object, said: str) -> None:
+    """A spreadsheet number loses leading zeros and all digits after the fifteenth."""
+    row = [*GOOD]
+    assert problems([*row[:2], identifier, *row[3:]]) == {2: [said]}
+
+
+def test_a_cell_that_is_too_long_is_a_problem_of_its_own_row_only() -> None:
+    rows = [xml_row(1, *COLUMNS), xml_row(2, "名" * 40_000, *GOOD[1:]), xml_row(3, *GOOD)]
+    crafted = with_parts(workbook(), {SHEET: sheet_of(rows)})
+    checked = check(crafted)
+    assert [[str(p) for p in row.problems] for row in checked] == [["a cell is too long"], []]
+    assert problems(["名" * 4096, *GOOD[1:]]) == {2: ["legal_name_zh: longer than 200 characters"]}
+
+
+def test_control_and_bidi_characters_are_reported() -> None:
+    assert problems(["甲\u202e公司", *GOOD[1:]]) == {2: ["legal_name_zh: control characters"]}
+    broken = with_parts(workbook(), {SHEET: sheet_of([xml_row(1, "&#1;")])})
+    assert refusal(broken) == NO_WORKBOOK
+
+
+def test_a_formula_counts_as_its_stored_value() -> None:
+    row = '<row r="1"><c t="str"><f>UPPER("a")</f><v>A</v></c><c><f>1+1</f></c></row>'
+    crafted = with_parts(workbook(), {SHEET: sheet_of([row])})
+    assert read(crafted) == [(1, ["A"])]
+    assert problems(['="A"&" Co."', *GOOD[1:]]) == {2: ["legal_name_zh: missing"]}
+    started = sheet_of([xml_row(1, *COLUMNS), xml_row(2, "=甲公司", *GOOD[1:])])
+    (checked,) = check(with_parts(workbook(), {SHEET: started}))
+    assert [str(p) for p in checked.problems] == [
+        "legal_name_zh: starts like a spreadsheet formula"
+    ]
+
+
+def test_lists_on_several_visible_sheets_are_refused() -> None:
+    """The second one would be missing in the register, and nobody would notice."""
+    for rows in ([COLUMNS, OTHER_ROW], [OTHER_ROW]):
+
+        def shaped(book: Workbook, rows: Any = rows) -> None:
+            sheet = book.create_sheet("二")
+            for row in rows:
+                sheet.append(row)
+
+        assert refusal(workbook(COLUMNS, GOOD, shaped=shaped)) == SEVERAL_SHEETS
+
+
+def test_only_the_first_visible_sheet_is_read() -> None:
+
+    def shaped(book: Workbook) -> None:
+        assert book.active is not None
+        book.active.sheet_state = "hidden"
+        book.create_sheet("名单").append(["visible"])
+        book.create_sheet("注").append(["more"])
+
+    left_out: list[str] = []
+    book = workbook(["hidden"], shaped=shaped)
+    assert list(workbook_rows(book, left_out)) == [(1, ["visible"])]
+    assert left_out == ["Sheet", "注"]
+    with_macro = with_parts(workbook(["text"]), {"xl/vbaProject.bin": b"\0" * 1000})
+    assert read(with_macro) == [(1, ["text"])]
+
+
+@pytest.mark.parametrize(
+    "name", ["xl/worksheets/Sheet1.XML", "xl/sheet1.xml", "xl/worksheets/a/b.xml", "xl/list.data"]
+)
+def test_all_rows_of_a_sheet_are_read_under_any_part_name(name: str) -> None:
+
+    def shaped(book: Workbook) -> None:
+        book.create_sheet("b").append(["one row"])
+
+    rows = [[f"row {n}"] for n in range(100)]
+    data = renamed(workbook(*rows, shaped=shaped), SHEET, name)
+    assert read(data) == [(n, row) for n, row in enumerate(rows, start=1)]
+
+
+def test_a_large_image_in_the_workbook_is_ignored() -> None:
+    logo = bytes(random.Random(1).choices(range(256), k=5_000_000))
+    assert read(with_parts(workbook(GOOD), {"xl/media/logo.png": logo})) == [(1, list(GOOD))]
+
+
+def test_formatted_blank_rows_and_columns_after_the_list_are_ignored() -> None:
+
+    def shaped(book: Workbook) -> None:
+        assert book.active is not None
+        for row in range(1, 40):
+            for column in range(1, 30):
+                book.active.cell(row, column).fill = PatternFill("solid", fgColor="FFFF00")
+
+    data = workbook(COLUMNS, GOOD, shaped=shaped)
+    assert read(data) == [(1, list(COLUMNS)), (2, list(GOOD))]
+
+
+@pytest.mark.soak
+def test_a_million_formatted_blank_rows_are_ignored() -> None:
+    blank = (f'<row r="{n}" s="1" customFormat="1"/>' for n in range(3, 1_048_577))
+    rows = [xml_row(1, *COLUMNS), xml_row(2, *GOOD), *blank]
+    sheet = sheet_of(rows, before='<dimension ref="A1:G1048576"/>')
+    data = with_parts(workbook(), {SHEET: sheet})
+    assert read(data) == [(1, list(COLUMNS)), (2, list(GOOD))]
+
+
+@pytest.mark.parametrize("size", ["A1:XFD1048576", "A1:A1"])
+def test_the_declared_dimensions_of_a_sheet_are_ignored(size: str) -> None:
+    sheet = sheet_of([xml_row(1, "a", "b"), xml_row(2, "c")], before=f'<dimension ref="{size}"/>')
+    assert read(with_parts(workbook(), {SHEET: sheet})) == [(1, ["a", "b"]), (2, ["c", ""])]
+
+
+@pytest.mark.parametrize(
+    ("rows", "why"),
+    [
+        ([xml_row(10**12, "x")], f"more than {MOST_LINES} rows"),
+        ([xml_row(MOST_LINES + 1, "x")], f"more than {MOST_LINES} rows"),
+        (['<row r="1">', "<c/>" * 60_000, "</row>"], TOO_LARGE),
+        (["<row/>"] * 1_048_577, TOO_LARGE),
+        ([xml_row(2, "x"), xml_row(1, "y")], NO_WORKBOOK),
+        ([xml_row(1, "x"), xml_row(1, "y")], NO_WORKBOOK),
+        (['<row r="x"/>'], NO_WORKBOOK),
+        (['<row r="1"><c t="s"><v>99</v></c></row>'], NO_WORKBOOK),
+        (['<row r="1"><c><v>x</v></c></row>'], NO_WORKBOOK),
+    ],
+)
+def test_a_malformed_or_oversized_sheet_is_refused(rows: list[str], why: str) -> None:
+    assert refusal(with_parts(workbook(), {SHEET: sheet_of(rows)})) == why
+
+
+LONG = "".join(random.Random(1).choices("abcdefghij", k=100_000)) * 12
+
+
+@pytest.mark.parametrize(
+    "xml",
+    [
+        f"<si><t>{LONG}</t></si>",
+        f'<si a="{LONG}"><t>a</t></si>',
+        f"<!--{LONG}--><si><t>a</t></si>",
+        "".join(f"<si><t>{LONG[n : n + 100]}</t></si>" for n in range(300_000)),
+    ],
+    ids=["long text", "long attribute", "long comment", "many texts"],
+)
+def test_oversized_shared_strings_are_refused(xml: str) -> None:
+    strings = f'<sst xmlns="{NAMESPACE}">{xml}</sst>'.encode()
+    assert refusal(with_shared_strings(workbook(GOOD), strings)) == TOO_LARGE
+
+
+def test_a_part_that_is_read_whole_must_be_small() -> None:
+    styles = b"<styleSheet>" + b"<row/>" * 250_000 + b"</styleSheet>"
+    assert refusal(with_parts(workbook(GOOD), {"xl/styles.xml": styles})) == TOO_LARGE
+
+
+def test_a_large_sheet_that_is_referenced_a_thousand_times_is_refused() -> None:
+    data = workbook(GOOD)
+    with zipfile.ZipFile(io.BytesIO(data)) as archive:
+        book = archive.read("xl/workbook.xml").decode()
+    sheet = book[book.index("<sheet ") : book.index("</sheets>")]
+    crafted = {
+        "xl/workbook.xml": book.replace(sheet, sheet * 1_000).encode(),
+        SHEET: sheet_of([xml_row(1, "a")], after=" " * 900_000),
+    }
+    assert refusal(with_parts(data, crafted)) == TOO_LARGE
+
+
+def test_columns_far_to_the_right_are_not_read() -> None:
+    row = '<row r="1"><c r="A1" t="str"><v>a</v></c><c r="XFD1" t="str"><v>z</v></c></row>'
+    assert read(with_parts(workbook(), {SHEET: sheet_of([row])})) == [(1, ["a"])]
+
+
+@pytest.mark.parametrize(
+    "data",
+    [
+        b"",
+        b"PK\x03\x04",
+        b"legal_name_zh,legal_name_en\n",
+        b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1" + b"\0" * 600,  # an encrypted Excel file
+        workbook(GOOD)[:-40],
+        with_parts(workbook(GOOD), {"[Content_Types].xml": b"<x/>"}),
+        with_parts(workbook(GOOD), {"xl/workbook.xml": b"<"}),
+    ],
+)
+def test_a_file_that_is_not_a_workbook_is_refused(data: bytes) -> None:
+    assert refusal(data) == NO_WORKBOOK
+
+
+def _entities(sheet: bool) -> bytes:
+    laughs = "".join(f'<!ENTITY l{n} "{f"&l{n - 1};" * 10}">' for n in range(1, 9))
+    bomb = f'<!DOCTYPE x [<!ENTITY l0 "lol">{laughs}]>'.encode()
+    if sheet:
+        return with_parts(workbook(), {SHEET: bomb + sheet_of([xml_row(1, "&l8;")])})
+    return with_parts(workbook(), {"docProps/core.xml": bomb + b"<x>&l8;</x>"})
+
+
+@pytest.mark.parametrize("sheet", [True, False])
+def test_xml_entities_are_refused(sheet: bool) -> None:
+    assert refusal(_entities(sheet)) == NO_WORKBOOK
+
+
+@pytest.mark.parametrize(
+    "parts",
+    [
+        {SHEET: sheet_of([xml_row(1, "a" * 30_000_000)])},
+        {SHEET: b" " * 300_000_000},
+        {"xl/theme/theme1.xml": bytes(range(256)) * 20_000},
+        {f"xl/media/{n}.png": b"" for n in range(1_001)},
+    ],
+    ids=["compression ratio", "total size", "another part", "number of parts"],
+)
+def test_a_zip_bomb_is_refused_before_it_is_unpacked(
+    parts: dict[str, bytes],
+) -> None:
+    data = with_parts(workbook(GOOD), parts)
+    del parts
+    tracemalloc.start()
+    assert refusal(data) == TOO_LARGE
+    _, most = tracemalloc.get_traced_memory()
+    tracemalloc.stop()
+    assert most < 4 * 1024 * 1024
+
+
+def test_a_part_larger_than_its_declared_size_is_refused() -> None:
+    data = bytearray(with_parts(workbook(), {SHEET: sheet_of([xml_row(1, "a" * 5_000_000)])}))
+    with zipfile.ZipFile(io.BytesIO(data)) as archive:
+        (real,) = (i.file_size for i in archive.infolist() if i.filename == SHEET)
+    assert data.count(struct.pack("<L", real)) >= 1
+    lying = bytes(data).replace(struct.pack("<L", real), struct.pack("<L", 1000))
+    assert refusal(lying) == NO_WORKBOOK
+
+
+def test_a_number_beyond_all_dates_stays_a_number() -> None:
+    row = [xml_row(1, *COLUMNS), f'<row r="2"><c s="1"><v>{10**9}</v></c></row>']
+
+    def shaped(book: Workbook) -> None:
+        assert book.active is not None
+        book.active.append([date(2005, 3, 9)])
+
+    data = with_parts(workbook(shaped=shaped), {SHEET: sheet_of(row)})
+    assert read(data)[1][1] == [10**9, *[""] * 6]

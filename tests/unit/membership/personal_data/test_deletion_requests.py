@@ -1,0 +1,77 @@
+"""What must stay of personal data, and what a request keeps of them (PIPL, Art. 47)."""
+
+from datetime import UTC, date, datetime
+
+import pytest
+
+from services.membership.personal_data.domain import DeletionRequest, Held, Place, RequestAction
+from shared.kernel.actor import Actor, Issuer, Role, Subject
+from shared.kernel.lifecycle import NotAllowedNow
+from shared.kernel.personal import EXPLAINED, Finding, KeptBecause, PlaceKind
+from shared.kernel.rulebook import REFERENCE_RULEBOOK
+
+LEFT_ON, LAST_DAY, LATER = date(2026, 3, 10), date(2028, 3, 10), date(2028, 3, 11)
+NOW = datetime(2026, 3, 10, tzinfo=UTC)
+BY_MAIL = Issuer("https://issuer.example", names_addresses=True)
+PERSON, REGISTRAR = BY_MAIL.subject("li@unit.example"), BY_MAIL.subject("wang@office.example")
+
+
+@pytest.mark.parametrize(
+    ("over_on", "is_last", "is_open", "today", "kept"),
+    [
+        (None, False, False, LATER, (KeptBecause.IN_USE, None)),
+        (LEFT_ON, False, True, LEFT_ON, (None, None)),
+        (LEFT_ON, True, False, LAST_DAY, (KeptBecause.AFTER_EXIT, LAST_DAY)),
+        (LEFT_ON, True, True, LATER, (KeptBecause.OPEN_MATTER, None)),
+        (LEFT_ON, True, False, LATER, (None, None)),
+    ],
+)
+def test_a_contact_stays_while_the_unit_must_be_reached_there(
+    over_on: date | None, is_last: bool, is_open: bool, today: date, kept: object
+) -> None:
+    held = Held(
+        place=Place(PlaceKind.CONTACT, "mem_1", 1),
+        path="members/mem_1",
+        unit_zh="甲",
+        unit_en="A",
+        values={},
+        over_on=over_on,
+        is_last=is_last,
+        has_open_matter=is_open,
+    )
+    finding = held.finding(REFERENCE_RULEBOOK, today)
+    assert (finding.kept_because, finding.kept_until) == kept
+
+
+def test_every_reason_to_keep_is_explained() -> None:
+    assert EXPLAINED.keys() == set(KeptBecause)
+
+
+def a_request(entered_by: Subject) -> DeletionRequest:
+    return DeletionRequest(
+        id="drq_1",
+        entered_by=entered_by,
+        subject=PERSON,
+        address="li@home.example",
+        created_at=NOW,
+        due_on=LEFT_ON,
+    )
+
+
+def test_an_address_is_an_account_only_where_people_sign_in_by_mail() -> None:
+    request, other = a_request(PERSON), "li@home.example"
+    assert request.identities(BY_MAIL) == [(PERSON, PERSON.sub), (BY_MAIL.subject(other), other)]
+    assert request.identities(Issuer(BY_MAIL.address)) == [(PERSON, None), (None, other)]
+
+
+@pytest.mark.parametrize(("entered_by", "stays"), [(PERSON, PERSON), (REGISTRAR, None)])
+def test_an_answered_request_keeps_only_the_account_of_who_asked_in_person(
+    entered_by: Subject, stays: Subject | None
+) -> None:
+    request = a_request(entered_by)
+    assert request.open_to(Actor(PERSON)) == ["closing"]
+    assert request.open_to(Actor(REGISTRAR, frozenset({Role.REGISTRAR}))) == ["deletion", "closing"]
+    request.end(RequestAction.DELETION, NOW, [Finding(PlaceKind.MANDATE, values={"name": "李敏"})])
+    assert (request.subject, request.address, request.findings[0].values) == (stays, None, {})
+    with pytest.raises(NotAllowedNow):
+        request.end(RequestAction.CLOSING, NOW)

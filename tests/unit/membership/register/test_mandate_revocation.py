@@ -1,0 +1,46 @@
+"""A registrar can end the mandate of a person who has left the unit, but not alone."""
+
+import pytest
+
+from services.membership.mandates.domain import revoke, withheld_revocation
+from services.membership.members.errors import SecondRegistrarNeeded
+from services.membership.register.domain.facts import MandateRemoved
+from services.membership.register.domain.mandate import Revocation
+from services.membership.register.errors import MandateOver, MandateUnknown, ParticularsNotValid
+from shared.kernel.actor import Subject
+from tests.unit.membership.examples import member, moment
+
+FIRST, SECOND = Subject("https://issuer.test", "first"), Subject("https://issuer.test", "second")
+LETTER = "来函〔2026〕第 8 号"
+
+
+def test_the_mandate_ends_when_a_second_registrar_agrees() -> None:
+    unit = member()
+    (mandate, *_) = unit.mandates
+    assert revoke(unit, mandate.id, Revocation(LETTER, FIRST), moment(), has_four_eyes=True) == ()
+    assert not withheld_revocation(mandate, SECOND, has_four_eyes=True)
+    assert withheld_revocation(mandate, FIRST, has_four_eyes=True)
+    assert not withheld_revocation(mandate, FIRST, has_four_eyes=False)
+    with pytest.raises(SecondRegistrarNeeded):
+        revoke(unit, mandate.id, Revocation(LETTER, FIRST), moment(), has_four_eyes=True)
+    assert mandate.removed_at is None
+    (fact,) = revoke(unit, mandate.id, Revocation(LETTER, SECOND), moment(), has_four_eyes=True)
+    assert isinstance(fact, MandateRemoved)
+    assert mandate.is_over_at(moment().now)
+    with pytest.raises(MandateOver):
+        revoke(unit, mandate.id, Revocation(LETTER, SECOND), moment(), has_four_eyes=True)
+
+
+def test_an_association_with_one_registrar_needs_no_second_one() -> None:
+    unit = member()
+    (mandate, *_) = unit.mandates
+    assert revoke(unit, mandate.id, Revocation(LETTER, FIRST), moment(), has_four_eyes=False)
+
+
+def test_a_revocation_needs_its_evidence_and_a_mandate() -> None:
+    unit = member()
+    (mandate, *_) = unit.mandates
+    with pytest.raises(ParticularsNotValid):
+        revoke(unit, mandate.id, Revocation(" ", FIRST), moment(), has_four_eyes=True)
+    with pytest.raises(MandateUnknown):
+        revoke(unit, "rep_0", Revocation(LETTER, FIRST), moment(), has_four_eyes=True)

@@ -1,0 +1,226 @@
+"""The particulars of a member: the rules for each field, and their history."""
+
+import unicodedata
+from datetime import date, timedelta
+from typing import Any
+
+import pytest
+
+from services.membership.register.domain.particulars import (
+    Particulars,
+    ParticularsRow,
+    begun_anew,
+    changed,
+    check_email,
+    check_name,
+    check_phone,
+    in_effect,
+    row_of,
+)
+from services.membership.register.errors import (
+    NothingChanged,
+    ParticularsBackDated,
+    ParticularsNotValid,
+    Problem,
+)
+from tests.unit.membership.examples import PARTICULARS, TODAY
+
+RENAMED = Particulars.checked(
+    legal_name_zh="北京新名网络有限公司",
+    legal_name_en="Beijing New Name Network Co., Ltd.",
+    sectors=["access_service"],
+    legal_representative="张三",
+    contact_email="office@unit.example",
+)
+
+
+def test_names_are_normalised_and_sectors_sorted_without_duplicates() -> None:
+    entered = Particulars.checked(
+        legal_name_zh="  北京示例网络有限公司\u3000",
+        legal_name_en=unicodedata.normalize("NFD", "Café Network Co., Ltd."),
+        sectors=["venue_operator", "access_service", "venue_operator"],
+        legal_representative=" 张三 ",
+        contact_email=" office@unit.example ",
+        contact_phone=" +86 10 1234 5678 ",
+        group=" 示例集团 ",
+    )
+    assert entered == Particulars(
+        "北京示例网络有限公司",
+        "Café Network Co., Ltd.",
+        ("access_service", "venue_operator"),
+        "张三",
+        "office@unit.example",
+        "+86 10 1234 5678",
+        "示例集团",
+    )
+
+
+def test_all_problems_are_reported_at_once_without_repeating_the_input() -> None:
+    with pytest.raises(ParticularsNotValid) as refusal:
+        Particulars.checked(
+            legal_name_zh="",
+            legal_name_en="=cmd",
+            sectors=[],
+            legal_representative="x" * 201,
+            contact_email="nobody",
+            contact_phone="call me",
+            group="\u202egroup",
+        )
+    assert refusal.value.problems == (
+        Problem("legal_name_zh", "missing"),
+        Problem("legal_name_en", "starts like a spreadsheet formula"),
+        Problem("sectors", "missing"),
+        Problem("legal_representative", "longer than 200 characters"),
+        Problem("contact_email", "not an address"),
+        Problem("contact_phone", "not a telephone number"),
+        Problem("group", "control characters"),
+    )
+    assert [error["pointer"] for error in refusal.value.errors] == [
+        f"/{problem.field}" for problem in refusal.value.problems
+    ]
+
+
+@pytest.mark.parametrize(
+    ("name", "problem"),
+    [
+        ("=1+1", "starts like a spreadsheet formula"),
+        ("  +1", "starts like a spreadsheet formula"),
+        ("-1", "starts like a spreadsheet formula"),
+        ("@SUM(A1)", "starts like a spreadsheet formula"),
+        ("\tname", "starts like a spreadsheet formula"),
+        ("\rname", "starts like a spreadsheet formula"),
+        ("\u3000=1", "starts like a spreadsheet formula"),
+        ("＝1+1", "starts like a spreadsheet formula"),
+        ("two\nlines", "control characters"),
+        ("nul\x00", "control characters"),
+        ("right\u202eleft", "control characters"),
+        ("isolated\u2066", "control characters"),
+        ("lone \ud800", "control characters"),
+        ("a" + "\u0301\u0302\u0303\u0304\u0305", "too many combining marks"),
+        ("x" * 201, "longer than 200 characters"),
+    ],
+)
+def test_a_name_with_formulas_control_characters_or_excess_length_is_refused(
+    name: str, problem: str
+) -> None:
+    assert list(check_name("legal_name_en", name)) == [Problem("legal_name_en", problem)]
+
+
+@pytest.mark.parametrize("name", ["甲", "x" * 200, "A=B Co.", "Nguyễn Văn", "中国—东盟", "𠮷野"])
+def test_an_ordinary_name_is_accepted(name: str) -> None:
+    assert not list(check_name("legal_name_zh", name))
+
+
+@pytest.mark.parametrize(
+    "address", ["a@b.example", "first.last+tag@sub.unit-1.example", "x_1@a.cn"]
+)
+def test_a_valid_email_address_is_accepted(address: str) -> None:
+    assert not list(check_email("contact_email", address))
+
+
+@pytest.mark.parametrize(
+    "address",
+    [
+        "not-an-address",
+        "a@b",
+        "a@@b.example",
+        "a b@c.example",
+        "a..b@c.example",
+        ".a@b.example",
+        "=cmd@b.example",
+        "a@-b.example",
+        "a@b.example.",
+        "a@b.1",
+        "a@b.example\nBcc: c@d.example",
+        f"{'x' * 65}@b.example",
+        f"a@{'b.' * 130}example",
+    ],
+)
+def test_an_invalid_email_address_is_refused(address: str) -> None:
+    assert list(check_email("contact_email", address)) == [
+        Problem("contact_email", "not an address")
+    ]
+
+
+@pytest.mark.parametrize("number", ["010-12345678", "+86 10 1234 5678", "(010) 1234-5678"])
+def test_a_telephone_number_is_accepted(number: str) -> None:
+    assert not list(check_phone("contact_phone", number))
+
+
+HISTORY = [
+    ParticularsRow(date(2025, 1, 1), 3, PARTICULARS),
+    ParticularsRow(date(2026, 2, 1), 9, RENAMED),
+]
+
+
+@pytest.mark.parametrize(
+    ("day", "version"),
+    [
+        (date(2024, 12, 31), 3),
+        (date(2025, 1, 1), 3),
+        (date(2026, 1, 31), 3),
+        (date(2026, 2, 1), 9),
+        (TODAY, 9),
+    ],
+)
+def test_the_register_of_a_day_shows_the_particulars_of_that_day(day: date, version: int) -> None:
+    assert row_of(day, HISTORY).entered_version == version
+    assert row_of(day, HISTORY[::-1]).entered_version == version
+
+
+def change(valid_from: date, **changes: Any) -> list[ParticularsRow]:
+    """``HISTORY`` after a change with register version 12."""
+    return changed(HISTORY, changes, valid_from=valid_from, today=TODAY, register_version=12)
+
+
+def test_the_change_entered_last_for_a_day_is_valid() -> None:
+    row = row_of(TODAY, change(date(2026, 2, 1), contact_phone="010-1"))
+    assert (row.entered_version, row.particulars.contact_phone) == (12, "010-1")
+
+
+def test_a_correction_applies_until_the_field_was_changed_again() -> None:
+    """The name was changed later, the telephone number was not."""
+    corrected = change(date(2026, 1, 15), legal_name_zh="更正公司", contact_phone="010-1")
+    shown = {day: row_of(day, corrected).particulars for day in (date(2026, 1, 20), TODAY)}
+    assert [p.legal_name_zh for p in shown.values()] == ["更正公司", RENAMED.legal_name_zh]
+    assert [p.contact_phone for p in shown.values()] == ["010-1", "010-1"]
+    assert row_of(date(2026, 1, 14), corrected).particulars == HISTORY[0].particulars
+
+
+def test_a_change_can_take_effect_on_a_future_day() -> None:
+    corrected = change(date(2026, 3, 11), contact_phone="010-1")
+    assert row_of(TODAY, corrected).particulars == RENAMED
+    assert [row.is_pending for row in corrected] == [False, False, True]
+
+
+def test_a_change_cannot_take_effect_before_the_first_entry() -> None:
+    first = HISTORY[0].valid_from
+    with pytest.raises(ParticularsBackDated) as refusal:
+        change(first - timedelta(days=1), contact_phone="010-1")
+    assert refusal.value.facts == {"earliest_on": first.isoformat()}
+
+
+def test_a_plan_that_was_corrected_before_its_day_never_becomes_valid() -> None:
+    planned = change(date(2026, 3, 11), legal_name_zh="错名公司")
+    corrected = changed(
+        planned,
+        {"legal_name_zh": "正名公司"},
+        valid_from=date(2026, 3, 11),
+        today=TODAY,
+        register_version=13,
+    )
+    assert [row.entered_version for row in in_effect(corrected)] == [3, 9, 13]
+
+
+def test_plans_end_with_the_membership() -> None:
+    """The unit left on the last day of March, before its plan for June, and came back in May."""
+    planned = change(date(2026, 6, 1), legal_name_zh="未来公司")
+    again = ParticularsRow(date(2026, 5, 1), 15, PARTICULARS)
+    history = begun_anew(planned, again, date(2026, 3, 31))
+    assert row_of(date(2026, 6, 1), history) == again
+    assert list(in_effect(history)) == [*HISTORY, again]
+
+
+def test_unchanged_particulars_are_refused() -> None:
+    with pytest.raises(NothingChanged):
+        change(TODAY, legal_name_zh=RENAMED.legal_name_zh)

@@ -1,0 +1,63 @@
+"""What a system may read, and what the holder of a mandate may do (Art. 24)."""
+
+import pytest
+
+from services.membership.mandates.domain import may_set_reading, set_reading
+from services.membership.mandates.errors import NotASystem, ReadingNotAllowed
+from services.membership.register.domain.mandate import MandateKind, powers_of
+from services.membership.register.domain.member import Member
+from services.membership.register.errors import MandateOver
+from shared.kernel.actor import Scope, Subject
+from tests.unit.membership.examples import CHAIR, DAY, DEPUTY, NOW, entrusting, member
+
+SYSTEM = Subject(CHAIR.issuer, "office-system")
+
+
+def with_a_system() -> Member:
+    unit = member()
+    unit.appoint("rep_deputy", entrusting(DEPUTY, Scope.ALL), NOW)
+    term = {"valid_from": NOW + DAY, "valid_until": NOW + 9 * DAY}
+    unit.appoint(
+        "rep_a", entrusting(SYSTEM, Scope.CIRCULARS, kind=MandateKind.MACHINE, **term), NOW
+    )
+    return unit
+
+
+def test_the_legal_representative_allows_reading_and_a_deputy_can_only_take_it_back() -> None:
+    unit = with_a_system()
+    assert [may_set_reading(unit, unit.mandates[-1], by, NOW) for by in (CHAIR, DEPUTY)] == [
+        True,
+        False,
+    ]
+    with pytest.raises(ReadingNotAllowed):
+        set_reading(unit, "rep_a", "rep_b", DEPUTY, NOW, reads_all=True)
+    given, _ = set_reading(unit, "rep_a", "rep_b", CHAIR, NOW, reads_all=True)
+    assert (given.reads_all, given.scopes) == (True, {Scope.CIRCULARS})
+    assert (given.valid_from, given.valid_until) == (NOW + DAY, NOW + 9 * DAY)
+    assert may_set_reading(unit, given, DEPUTY, NOW)
+    later = NOW + 2 * DAY
+    set_reading(unit, "rep_b", "rep_c", DEPUTY, later, reads_all=False)
+    held = [(m.id, m.reads_all) for m in unit.mandates_at(later) if m.subject == SYSTEM]
+    assert held == [("rep_c", False)]
+
+
+def test_what_holds_already_changes_nothing() -> None:
+    unit = with_a_system()
+    held, happened = set_reading(unit, "rep_a", "rep_b", CHAIR, NOW, reads_all=False)
+    assert (held.id, held.removed_at, happened) == ("rep_a", None, ())
+
+
+def test_neither_a_person_nor_an_ended_mandate_gets_the_permission() -> None:
+    unit = with_a_system()
+    with pytest.raises(NotASystem):
+        set_reading(unit, "rep_deputy", "rep_b", CHAIR, NOW, reads_all=True)
+    unit.remove("rep_a", NOW, CHAIR)
+    with pytest.raises(MandateOver):
+        set_reading(unit, "rep_a", "rep_b", CHAIR, NOW, reads_all=True)
+
+
+def test_a_former_member_has_no_vote_and_an_officer_acts_for_no_unit() -> None:
+    held = [Scope.VOTE, Scope.CASES]
+    former = powers_of(held, reads_all=False, is_member=False, is_officer=False)
+    assert former == ([Scope.CASES, Scope.VOTE], [Scope.CASES])
+    assert powers_of(held, reads_all=False, is_member=True, is_officer=True) == ([], [])

@@ -1,0 +1,149 @@
+"""Returned e-mail: which reasons mean that an address does not exist."""
+
+import pytest
+
+from services.notifications.mail.domain.bounces import returned_by, suggests_no_such_address
+
+REPORT = """\
+MIME-Version: 1.0
+Content-Type: multipart/report; report-type=delivery-status; boundary=x
+
+--x
+Content-Type: message/delivery-status
+
+Reporting-MTA: dns; mail.test
+
+{recipient}
+Action: {action}
+Status: {status}
+Diagnostic-Code: {diagnostic}
+
+--x--
+"""
+FINAL = "Final-Recipient: rfc822; A@unit.example"
+
+
+def report_of(
+    status: str, diagnostic: str, action: str = "failed", recipient: str = FINAL
+) -> bytes:
+    report = REPORT.format(action=action, status=status, diagnostic=diagnostic, recipient=recipient)
+    return report.encode()
+
+
+@pytest.mark.parametrize(
+    ("status", "diagnostic", "no_such_address"),
+    [
+        ("5.1.1", "smtp; 550 5.1.1 User unknown", True),
+        ("5.1.2 (bad host)", "x", True),
+        ("5.1.3", "x", True),
+        ("5.1.6", "x", True),
+        ("5.1.10", "smtp; 556 5.1.10 Null MX", True),
+        ("5.2.1", "x", True),
+        ("5.0.0", "smtp; 550-5.1.1 No such account", True),
+        ("5.0.0", "smtp; 550 No such account", False),
+        ("5.0.0", "x", False),
+        ("5.1.0", "x", False),
+        ("5.1.8", "smtp; 550 5.1.8 Sender address rejected", False),
+        ("5.1.11", "x", False),
+        ("5.2.2", "smtp; 552 5.2.2 Mailbox full", False),
+        ("5.3.4", "smtp; 552 5.3.4 Message too large", False),
+        ("5.4.1", "smtp; 550 5.4.1 Relay access denied", False),
+        ("5.7.1", "smtp; 550 5.7.1 On a block list", False),
+        ("5.7.1", "smtp; 550 5.1.1 is what others say", False),
+        ("4.4.7", "x", False),
+        ("", "", False),
+    ],
+)
+def test_only_some_codes_mean_that_an_address_does_not_exist(
+    status: str, diagnostic: str, no_such_address: bool
+) -> None:
+    (returned,) = returned_by(report_of(status, diagnostic))
+    assert (returned.address, returned.no_such_address) == ("A@unit.example", no_such_address)
+    assert returned.is_missing >= no_such_address
+
+
+@pytest.mark.parametrize(
+    "words",
+    [
+        "Mailbox not found or access denied",
+        "Mailbox not found. http://service.mail.qq.com/cgi-bin/help?subtype=1&&id=20022&&no=1000728",
+        "User not found: …",
+        "Invalid User",
+        "RC:NE The email account does not exist.",
+        "RC:LD The email account that you tried to reach does no exists.",
+        "Local User […] not found.",
+        "#2175041 unavailable mail user",
+        "No Such User Here",
+        "no mailbox by that name is currently available",
+        "Requested action not taken: mailbox unavailable",
+        "5.5.0 Requested action not taken: mailbox unavailable",
+        "delivery error: dd This user doesn't have a yahoo.com account (…) [-5]",
+    ],
+)
+def test_words_without_a_precise_code_can_suggest_that_an_address_does_not_exist(
+    words: str,
+) -> None:
+    assert suggests_no_such_address(words)
+    (returned,) = returned_by(report_of("5.0.0", f"smtp; 550 {words}"))
+    assert (returned.no_such_address, returned.is_missing) == (False, True)
+
+
+@pytest.mark.parametrize(
+    "words",
+    [
+        "",
+        "Requested action not taken",
+        "Mail content denied. http://service.mail.qq.com/cgi-bin/help?subtype=1&&id=20022&&no=1000726",
+        "Ip frequency limited",
+        "Mailbox full",
+        "RP:TRC 163 smtp",
+        "Sender address rejected: unknown",
+        "Relay access denied",
+        "5.7.1 Unknown user, or your server is on a block list",
+        "5.2.2 This account is over quota, so it is unavailable",
+    ],
+)
+def test_other_words_suggest_nothing(words: str) -> None:
+    assert not suggests_no_such_address(words)
+    (returned,) = returned_by(report_of("5.0.0", f"smtp; 550 {words}"))
+    assert not returned.is_missing
+
+
+def test_an_address_that_looks_like_a_reason_is_none() -> None:
+    recipient = "Final-Recipient: rfc822; unknown.user@unit.example"
+    said = "smtp; 550 <unknown.user@unit.example>: refused"
+    (returned,) = returned_by(report_of("5.0.0", said, recipient=recipient))
+    assert not returned.is_missing
+
+
+@pytest.mark.parametrize(
+    ("original", "address"),
+    [
+        ("rfc822;contact@unit.example", "contact@unit.example"),
+        ("RFC822; contact@unit.example", "contact@unit.example"),
+        ("rfc822;", "A@unit.example"),
+        ("x400; /S=contact/", "A@unit.example"),
+    ],
+)
+def test_a_forwarded_email_comes_back_from_the_address_that_it_was_sent_to(
+    original: str, address: str
+) -> None:
+    recipient = f"Original-Recipient: {original}\n{FINAL}"
+    (returned,) = returned_by(report_of("5.1.1", "x", recipient=recipient))
+    assert returned.address == address
+
+
+def test_words_are_one_short_line_without_the_address() -> None:
+    said = "smtp; 550 5.7.1 <a@UNIT.example>\n  refused" + " x" * 500
+    (returned,) = returned_by(report_of("5.7.1", said))
+    assert returned.words.startswith("5.7.1 smtp; 550 5.7.1 <…> refused x x")
+    assert len(returned.words) <= 300
+
+
+@pytest.mark.parametrize("report", [b"", b"Action: failed", b"\xff\x00", b"Final-Recipient: x"])
+def test_other_content_reports_nothing(report: bytes) -> None:
+    assert returned_by(report) == []
+
+
+def test_a_delay_is_not_a_return() -> None:
+    assert returned_by(report_of("4.4.1", "", action="delayed")) == []

@@ -1,0 +1,90 @@
+"""E-mail about notices."""
+
+import re
+from dataclasses import replace
+from datetime import datetime
+from email import message_from_bytes, policy
+from email.message import EmailMessage
+from zoneinfo import ZoneInfo
+
+import pytest
+
+from services.notifications.mail.domain.email_layout import MailingList, addressed, email_about
+from services.notifications.notices.domain.notice import Notice, NoticeCategory, Wording
+from shared.kernel.association import Sender
+from tests.unit.notifications.examples import draft, issue
+
+ZONE = ZoneInfo("Asia/Shanghai")
+ENCODED_WORD = re.compile(rb"=\?utf-8\?[bq]\?[^?\s]*\?=")
+
+
+def content_of(notice: Notice) -> bytes:
+    return email_about(notice, "https://x.example/n", Sender("x@x.example"), ZONE)
+
+
+def email_of(notice: Notice, part_of: MailingList | None = None) -> EmailMessage:
+    """The e-mail about ``notice`` to one recipient, as a mail program reads it."""
+    sent = addressed(content_of(notice), "a@unit.example", "1@x.example", part_of)
+    read = message_from_bytes(sent, policy=policy.default)
+    assert isinstance(read, EmailMessage)
+    return read
+
+
+def test_email_about_a_case_has_only_title_number_day_and_link() -> None:
+    notice = replace(
+        issue(draft()),
+        category=NoticeCategory.CASE,
+        number="V-000001",
+        title=Wording("案件结果", "Result"),
+        body=Wording("甲公司违反公约", "Company A broke the rules"),
+    )
+    email = email_of(notice)
+    assert (email["To"], email["Message-ID"]) == ("a@unit.example", "<1@x.example>")
+    assert email["Subject"] == "V-000001 案件结果"
+    text, _ = (part.get_content() for part in email.iter_parts())
+    day = "发布日期 Issued on: 2026-03-10"
+    assert [*filter(None, text.splitlines())] == ["案件结果", "Result", day, "https://x.example/n"]
+    assert "甲公司" not in email.as_string() + text
+
+
+def test_html_is_escaped() -> None:
+    notice = replace(issue(draft()), body=Wording("<script>&", None))
+    _, html = (part.get_content() for part in email_of(notice).iter_parts())
+    assert "<p>&lt;script&gt;&amp;</p>" in html
+
+
+def test_the_text_says_on_which_day_the_notice_was_issued_in_the_zone_of_the_organ() -> None:
+    late = datetime(2027, 10, 2, 0, 30, tzinfo=ZONE)
+    for part in email_of(replace(issue(draft()), issued_at=late)).iter_parts():
+        assert "Issued on: 2027-10-02" in part.get_content()
+
+
+def test_who_can_unsubscribe_also_learns_from_which_list() -> None:
+    email = email_of(issue(draft()), MailingList("register", "https://x.example/leave"))
+    assert email["List-Id"] == "<register.x.example>"
+    assert email["List-Unsubscribe"] == "<https://x.example/leave>"
+    assert email_of(issue(draft()))["List-Id"] is None
+
+
+@pytest.mark.parametrize(
+    "title",
+    [
+        "关于组织各成员单位开展二〇二七年度用户个人信息保护情况自查自纠工作并按期报送自查报告的通知"
+        * 2,
+        "第2期 [更正] (draft) AI 内容标识 Labelling of AI content 意见征集 AI 示例科技有限公司 检查",
+        "Labelling 第三十一条 修改《公约》 🎉 of R-2026-001 🎉 of content",
+        "👩‍👩‍👧 🎉" * 20,
+        "On the protection of the users' information: a notice to all members of the convention "
+        * 2,
+        "两行\r\nBcc: all@unit.example",
+    ],
+)
+def test_a_subject_arrives_as_it_was_written(title: str) -> None:
+    """Also at servers that refuse what RFC 2047 forbids: long encoded words, and no space between two of them."""
+    notice = replace(issue(draft()), number="C-2027-031", title=Wording(title, None))
+    header = content_of(notice).partition(b"\r\nFrom")[0]
+    assert max(map(len, header.split(b"\r\n"))) <= 78
+    assert max(map(len, ENCODED_WORD.findall(header)), default=0) <= 75
+    assert b"?==?" not in header
+    email = email_of(notice)
+    assert (email["Subject"], email["Bcc"]) == (" ".join(f"C-2027-031 {title}".split()), None)

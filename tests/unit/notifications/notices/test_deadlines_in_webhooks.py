@@ -1,0 +1,59 @@
+"""A notice about a term gives its webhook the last day."""
+
+from datetime import date, datetime
+from typing import Any
+from zoneinfo import ZoneInfo
+
+import pytest
+
+from services.notifications.notices.wording import EVENT_TYPES, TEMPLATES, announcement_of
+from shared.contracts.amendments import ProposalOpened
+from shared.contracts.base import Event
+from shared.contracts.cases import MatterUpdated
+from shared.contracts.membership import MemberEndingNotified
+from tests.support.announcements import ANNOUNCED, announced
+
+ZONE = ZoneInfo("Asia/Shanghai")
+UNIT = f"mem_{'a' * 32}"
+NO_TERM = {
+    *("effective_on", "leaves_on", "valid_on", "in_force_on", "joined_on", "from_day", "to_day"),
+    *("confirmed_at", "erased_at", "published_at"),
+}
+"""The fields that say when something happened or begins."""
+
+
+@pytest.mark.parametrize(
+    "type_", [event for event in ANNOUNCED if event.type in EVENT_TYPES], ids=lambda e: e.type
+)
+def test_each_webhook_about_a_term_has_its_last_day(type_: type[Event]) -> None:
+    fields = type_.model_json_schema()["properties"]
+    days = {name for name, schema in fields.items() if "'format': 'date" in str(schema)}
+    expression = TEMPLATES[type_.type].last_day
+    assert expression or days <= NO_TERM
+    if expression:
+        field = expression.split()[0]
+        assert field in days
+        event = announced(type_, UNIT)
+        has_day = announcement_of(event, ZONE).last_day is not None
+        assert has_day == (getattr(event, field) is not None)
+
+
+@pytest.mark.parametrize(
+    ("type_", "fields", "last_day"),
+    [
+        (ProposalOpened, {"closes_at": datetime(2026, 11, 1, tzinfo=ZONE)}, date(2026, 10, 31)),
+        (ProposalOpened, {"closes_at": "2026-10-31T17:00:00Z"}, date(2026, 11, 1)),
+        (MatterUpdated, {"due_on": "2026-11-01"}, date(2026, 11, 1)),
+        (MatterUpdated, {"due_on": None}, None),
+        (
+            MemberEndingNotified,
+            {"stage": "entered", "effective_on": "2026-11-01"},
+            date(2026, 10, 31),
+        ),
+        (MemberEndingNotified, {"stage": "called_off"}, None),
+    ],
+)
+def test_the_last_day_is_the_last_one_on_which_a_unit_can_act(
+    type_: type[Event], fields: dict[str, Any], last_day: date | None
+) -> None:
+    assert announcement_of(announced(type_, UNIT, **fields), ZONE).last_day == last_day

@@ -1,0 +1,249 @@
+"""When a failed delivery is retried: schedule, jitter and ``Retry-After``."""
+
+from collections import Counter
+from collections.abc import Iterable
+from datetime import UTC, datetime, timedelta
+from email.utils import format_datetime
+from random import Random
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from services.notifications.notices.domain.attempt import (
+    LONGEST_RETRY_AFTER,
+    SCHEDULE,
+    Answer,
+    AttemptOutcome,
+    WayOut,
+    failing_since,
+    pause_after,
+)
+
+NOW = datetime(2026, 3, 10, 4, 0, tzinfo=UTC)
+DAY = timedelta(days=1)
+MINUTE = timedelta(minutes=1)
+BUCKET = timedelta(seconds=10)
+ENDPOINTS = 1000
+
+FAILED = Answer.of(500)
+LOTS = st.floats(-1, 1)
+FAILURES = st.integers(1, len(SCHEDULE))
+
+WITHOUT_ANSWER = [
+    AttemptOutcome.UNREACHABLE,
+    AttemptOutcome.UNRESOLVED,
+    AttemptOutcome.FORBIDDEN_ADDRESS,
+    AttemptOutcome.TLS_FAILED,
+    AttemptOutcome.MALFORMED,
+    AttemptOutcome.INTERRUPTED,
+    AttemptOutcome.UNCONFIRMED,
+]
+
+
+def pause(answer: Answer, failures: int = 1, lot: float = 0) -> timedelta:
+    """The delay before the next attempt, which must exist."""
+    found = pause_after(answer, failures, now=NOW, lot=lot)
+    assert found is not None
+    return found
+
+
+def delay_for(retry_after: str, status: int = 503) -> timedelta:
+    """The delay after a first failure with this ``Retry-After``: 5 seconds if the header has no effect."""
+    return pause(Answer.of(status, retry_after))
+
+
+def retry_times(failures: int, lots: Iterable[float]) -> list[timedelta]:
+    """When endpoints that failed at the same time are retried, one for each of ``lots``."""
+    return [pause(FAILED, failures, lot) for lot in lots]
+
+
+def crowding(due: list[timedelta], failures: int) -> float:
+    """Divide the time of the retries into buckets and return the ratio of the fullest bucket to the average.
+
+    A bucket is ten seconds, or a hundredth of the time if that is longer. In smaller buckets the result would be random.
+    """
+    window = SCHEDULE[failures - 1] * 2 / 5
+    bucket = max(BUCKET, window / 100)
+    fullest = max(Counter(at // bucket for at in due).values())
+    return fullest / (len(due) / max(1, window / bucket))
+
+
+@pytest.mark.parametrize(
+    ("status", "outcome"),
+    [
+        (200, AttemptOutcome.DELIVERED),
+        (204, AttemptOutcome.DELIVERED),
+        (299, AttemptOutcome.DELIVERED),
+        (301, AttemptOutcome.REDIRECTED),
+        (308, AttemptOutcome.REDIRECTED),
+        (400, AttemptOutcome.REFUSED),
+        (410, AttemptOutcome.GONE),
+        (429, AttemptOutcome.REFUSED),
+        (500, AttemptOutcome.REFUSED),
+        (599, AttemptOutcome.REFUSED),
+    ],
+)
+def test_http_status_determines_the_outcome(status: int, outcome: AttemptOutcome) -> None:
+    assert Answer.of(status).outcome is outcome
+
+
+def test_ten_attempts_take_seventy_five_and_a_half_hours() -> None:
+    pauses = [pause(FAILED, failures) for failures in range(1, 10)]
+    assert pauses == list(SCHEDULE)
+    assert sum(pauses, timedelta(0)) == timedelta(hours=75, minutes=35, seconds=5)
+    assert pause_after(FAILED, 10, now=NOW, lot=0) is None
+
+
+@given(failures=FAILURES, lot=LOTS)
+def test_jitter_is_at_most_20_percent(failures: int, lot: float) -> None:
+    scheduled = SCHEDULE[failures - 1]
+    assert abs(pause(FAILED, failures, lot) - scheduled) <= scheduled / 5
+    assert pause(FAILED, failures, 1) == scheduled * 1.2
+    assert pause(FAILED, failures, -1) == scheduled * 0.8
+
+
+@pytest.mark.parametrize("outcome", WITHOUT_ANSWER)
+def test_attempt_without_response_is_retried_on_schedule(
+    outcome: AttemptOutcome,
+) -> None:
+    assert pause(Answer(outcome)) == SCHEDULE[0]
+
+
+@pytest.mark.parametrize(
+    "answer",
+    [Answer(AttemptOutcome.TIMED_OUT), *(Answer.of(s) for s in (502, 504))],
+    ids=str,
+)
+@given(failures=FAILURES, lot=LOTS)
+def test_overloaded_receiver_is_retried_after_at_least_a_minute(
+    answer: Answer, failures: int, lot: float
+) -> None:
+    assert pause(answer, failures, lot) == max(MINUTE, pause(FAILED, failures, lot))
+
+
+@given(failures=FAILURES, lot=LOTS)
+def test_delivery_is_not_retried_after_410(failures: int, lot: float) -> None:
+    assert pause_after(Answer.of(410), failures, now=NOW, lot=lot) is None
+
+
+@given(
+    status=st.sampled_from([429, 503]),
+    seconds=st.integers(0, 10**12),
+    failures=FAILURES,
+    lot=LOTS,
+)
+def test_retry_after_in_seconds_is_respected_up_to_a_day(
+    status: int, seconds: int, failures: int, lot: float
+) -> None:
+    waited = pause(Answer.of(status, str(seconds)), failures, lot)
+    assert waited >= timedelta(seconds=min(seconds, 24 * 3600))
+    assert waited <= max(LONGEST_RETRY_AFTER, SCHEDULE[failures - 1] * 1.2)
+
+
+@given(st.timedeltas(timedelta(0), DAY))
+def test_retry_after_with_a_date_is_respected(ahead: timedelta) -> None:
+    until = (NOW + ahead).replace(microsecond=0)
+    assert delay_for(format_datetime(until, usegmt=True)) == max(SCHEDULE[0], until - NOW)
+
+
+FORMS = ("%a, %d %b %Y %H:%M:%S GMT", "%A, %d-%b-%y %H:%M:%S GMT", "%a %b %e %H:%M:%S %Y")
+
+
+@pytest.mark.parametrize("form", FORMS)
+def test_retry_after_is_understood_in_all_forms_of_a_date(form: str) -> None:
+    until = NOW + timedelta(hours=2)
+    assert delay_for(until.strftime(form)) == timedelta(hours=2)
+
+
+@pytest.mark.parametrize(
+    ("now", "date", "waited"),
+    [
+        (2026, "Sunday, 01-Jan-75 00:00:00 GMT", DAY),
+        (2026, "Sunday, 01-Jan-77 00:00:00 GMT", SCHEDULE[0]),
+        (2026, "Thursday, 31-Dec-76 00:00:00 GMT", SCHEDULE[0]),
+        (2026, "Tuesday, 29-Feb-00 00:00:00 GMT", SCHEDULE[0]),
+        (2099, "Saturday, 01-Jan-00 00:00:00 GMT", DAY),
+    ],
+)
+def test_a_year_of_two_digits_is_at_most_fifty_years_ahead(
+    now: int, date: str, waited: timedelta
+) -> None:
+    answer = Answer.of(503, date)
+    assert pause_after(answer, 1, now=NOW.replace(year=now), lot=0) == waited
+
+
+RETRY_AFTER = {
+    "negative": ("-1", SCHEDULE[0]),
+    "a billion": ("1000000000", DAY),
+    "forty nines": ("9" * 40, DAY),
+    "a megabyte of nines": ("9" * 2**20, SCHEDULE[0]),
+    "an exponent": ("1e9", SCHEDULE[0]),
+    "a fraction": ("120.5", SCHEDULE[0]),
+    "full-width digits": ("１２０", SCHEDULE[0]),
+    "superscript": ("²", SCHEDULE[0]),
+    "empty": ("", SCHEDULE[0]),
+    "surrounding spaces": ("  120  ", 2 * MINUTE),
+    "not a date": ("tomorrow", SCHEDULE[0]),
+    "impossible date": ("Fri, 32 Feb 2026 25:61:61 GMT", SCHEDULE[0]),
+    "no zone": ("Tue, 10 Mar 2026 05:00:00", 60 * MINUTE),
+    "unknown zone": ("Tue, 10 Mar 2026 05:00:00 -0000", 60 * MINUTE),
+    "invalid zone": ("Tue, 10 Mar 2026 05:00:00 +9999", SCHEDULE[0]),
+    "the past": ("Tue, 10 Mar 2020 05:00:00 GMT", SCHEDULE[0]),
+    "year 9999": ("Fri, 31 Dec 9999 23:59:59 GMT", DAY),
+    "year 9999, zone -2359": ("Fri, 31 Dec 9999 23:59:59 -2359", DAY),
+    "year 0": ("Fri, 31 Dec 0000 23:59:59 GMT", SCHEDULE[0]),
+    "year 99999": ("Fri, 31 Dec 99999 23:59:59 GMT", SCHEDULE[0]),
+    "NUL": ("120\0", SCHEDULE[0]),
+}
+
+
+@pytest.mark.parametrize(("retry_after", "waited"), RETRY_AFTER.values(), ids=RETRY_AFTER.keys())
+def test_unusual_retry_after_is_limited_or_ignored(retry_after: str, waited: timedelta) -> None:
+    assert delay_for(retry_after) == waited
+
+
+@given(st.text(max_size=50))
+def test_any_retry_after_keeps_the_scheduled_delay_and_the_limit_of_a_day(retry_after: str) -> None:
+    assert SCHEDULE[0] <= delay_for(retry_after) <= LONGEST_RETRY_AFTER
+
+
+def test_retry_after_counts_only_with_429_and_503() -> None:
+    assert delay_for("7200", status=429) == delay_for("7200", status=503) == timedelta(hours=2)
+    assert delay_for("7200", status=500) == SCHEDULE[0]
+    assert delay_for("7200", status=301) == SCHEDULE[0]
+
+
+@pytest.mark.parametrize("failures", range(1, len(SCHEDULE) + 1))
+def test_jitter_spreads_the_retries_of_many_endpoints(failures: int) -> None:
+    lots = Random(failures)
+    due = retry_times(failures, (lots.uniform(-1, 1) for _ in range(ENDPOINTS)))
+    assert crowding(due, failures) <= 3
+
+
+@pytest.mark.parametrize("failures", range(2, len(SCHEDULE) + 1))
+def test_retries_are_not_spread_without_jitter(failures: int) -> None:
+    assert crowding(retry_times(failures, [0] * ENDPOINTS), failures) > 3
+
+
+def test_silence_is_blamed_on_a_receiver_only_if_some_receiver_has_just_answered() -> None:
+    way_out = WayOut()
+    assert not way_out.blames_receiver(None, NOW)
+    assert way_out.blames_receiver(500, NOW)
+    assert way_out.blames_receiver(None, NOW + timedelta(seconds=59))
+    assert way_out.blames_receiver(None, NOW - timedelta(seconds=20))
+    assert not way_out.blames_receiver(None, NOW + timedelta(seconds=61))
+    assert way_out.blames_receiver(200, NOW + DAY)
+
+
+def test_failures_count_until_a_success_but_errors_of_gongyue_do_not() -> None:
+    refused, delivered, fault = (
+        AttemptOutcome.REFUSED,
+        AttemptOutcome.DELIVERED,
+        AttemptOutcome.FAULT,
+    )
+    assert failing_since(None, refused, NOW) == NOW
+    assert failing_since(NOW, refused, NOW + DAY) == NOW
+    assert failing_since(NOW, fault, NOW + DAY) == NOW
+    assert failing_since(None, fault, NOW) is None
+    assert failing_since(NOW, delivered, NOW + DAY) is None

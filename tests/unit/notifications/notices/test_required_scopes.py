@@ -1,0 +1,29 @@
+"""Each notice to a unit needs the scope with which its link can be opened (Art. 24, 26)."""
+
+import pytest
+
+from services.notifications.notices.domain.coverage import URGENT, scope_for
+from services.notifications.notices.wording import TEMPLATES
+from shared.kernel.actor import Scope
+
+
+@pytest.mark.parametrize(
+    ("kind", "scope"),
+    [
+        ("cases.matter.updated.v1", Scope.CASES),
+        ("cases.inspection.announced.v1", Scope.CASES),
+        ("cases.matter.result_published.v1", Scope.CIRCULARS),
+        ("amendments.proposal.opened.v1", Scope.VOTE),
+        ("amendments.convention.promulgated.v1", Scope.CIRCULARS),
+        ("membership.member.record_changed.v1", Scope.ALL),
+        ("membership.bulletin.published.v1", Scope.CIRCULARS),
+        ("notifications.circular.issued.v1", Scope.CIRCULARS),
+    ],
+)
+def test_a_notice_is_for_those_who_can_act_on_it(kind: str, scope: Scope) -> None:
+    assert scope_for(kind) is scope
+
+
+def test_urgent_notices_exist_and_are_for_the_legal_representative() -> None:
+    assert {scope_for(kind) for kind in URGENT} == {Scope.ALL}
+    assert URGENT.issubset(TEMPLATES)

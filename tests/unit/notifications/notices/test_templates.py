@@ -1,0 +1,195 @@
+"""Notice templates: every template renders in both languages for each variant of its event."""
+
+import hashlib
+import re
+from dataclasses import replace
+from datetime import date
+from pathlib import Path
+from types import SimpleNamespace
+from zoneinfo import ZoneInfo
+
+import pytest
+from jinja2 import UndefinedError
+
+from services.notifications.notices.domain.notice import (
+    EVERY_MEMBER,
+    MANDATORY,
+    Audience,
+    AudienceKind,
+    NoticeCategory,
+)
+from services.notifications.notices.wording import (
+    FOLDER,
+    TEMPLATES,
+    Background,
+    announcement_of,
+    audience_of,
+    compiled,
+    digest_of,
+    read_template,
+)
+from services.notifications.optional.own_words.checking import variants
+from shared.contracts import amendments, cases
+from shared.contracts.base import Classification, Event
+from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook
+from shared.kernel.text import Language, Text
+from tests.architecture.source_code import SERVICES
+from tests.support.announcements import ANNOUNCED, TO_OFFICERS, announced
+
+ZONE = ZoneInfo("Asia/Shanghai")
+UNIT = f"mem_{'1' * 32}"
+INTERNAL = re.compile(r"None|True|False|[a-z]{3}_\w|art_|\n\n|^$")
+PATH = re.compile(r"/v1/[\w/?=-]{1,196}")
+
+each_event = pytest.mark.parametrize("type_", ANNOUNCED, ids=lambda type_: type_.type)
+
+
+@each_event
+def test_notice_has_readable_text_for_each_variant_of_its_event(type_: type[Event]) -> None:
+    event = announced(type_, UNIT)
+    for variant in (event, *variants(event)):
+        notice = announcement_of(variant, ZONE)
+        assert not [
+            text for text in (*notice.title, *notice.body) if INTERNAL.search(PATH.sub("", text))
+        ]
+        assert not [title for title in notice.title if "\n" in title]
+        assert PATH.fullmatch(notice.link)
+
+
+@each_event
+def test_notice_of_a_confidential_event_goes_only_to_the_members_concerned(
+    type_: type[Event],
+) -> None:
+    is_confidential = type_.classification in (
+        Classification.CONFIDENTIAL,
+        Classification.RESTRICTED,
+    )
+    notice = announcement_of(announced(type_, UNIT), ZONE)
+    if type_ in TO_OFFICERS:
+        assert notice.audience.kind is AudienceKind.ROLE
+    elif is_confidential or TEMPLATES[type_.type].to:
+        assert notice.audience == Audience(AudienceKind.MEMBERS, member_ids=(UNIT,))
+        assert (notice.series, notice.number) == ("", None)
+    else:
+        assert notice.audience == EVERY_MEMBER
+
+
+def test_every_template_is_named_after_an_event_type() -> None:
+    """A template may exist before the service that publishes its event."""
+    unused = {file.stem for file in FOLDER.iterdir()} - {"phrases", *TEMPLATES}
+    assert {type_.partition(".")[0] for type_ in unused}.isdisjoint(SERVICES)
+
+
+def test_only_register_and_proposal_notices_can_be_muted() -> None:
+    assert set(NoticeCategory) - MANDATORY == {NoticeCategory.REGISTER, NoticeCategory.PROPOSAL}
+    overdue = TEMPLATES["amendments.proposal.promulgation_overdue.v1"]
+    assert overdue.category is NoticeCategory.CONVENTION
+
+
+def test_notice_of_an_imported_convention_has_no_number() -> None:
+    """It was promulgated outside Gongyue, perhaps before there was a member."""
+    imported = announced(amendments.ConventionPromulgated, occasion="import")
+    assert announcement_of(imported, ZONE).series == ""
+
+
+def test_digest_of_an_event_leaves_out_fields_that_it_did_not_have() -> None:
+    """It is the one that the first release stored, although an event type may have more fields by now."""
+
+    class ProposalExtendedLater(amendments.ProposalExtended):
+        more: str = "x"
+
+    stored = announced(amendments.ProposalExtended).model_dump_json()
+    digest = hashlib.sha256(stored.encode()).hexdigest()
+    for type_ in (amendments.ProposalExtended, ProposalExtendedLater):
+        assert digest_of(type_.model_validate_json(stored)) == digest
+
+
+@pytest.mark.parametrize(
+    ("source", "language", "text"),
+    [
+        ("{{ 'art_27' | provision }}", "zh", "第27条"),
+        ("{{ 'art_27' | provision }}", "en", "Art. 27"),
+        ("{{ 'art_9-1_2' | provision }}", "zh", "第9条之1第2项"),
+        ("{{ 'art_9-1_2' | provision }}", "en", "Art. 9-1(2)"),
+        ("{{ 'ch_1' | provision }}", "zh", "第1章"),
+        ("{{ 'ch_1' | provision }}", "en", "Chapter 1"),
+        ("{{ 1200 | count('unit', 'units') }}", "zh", "1200"),
+        ("{{ 1200 | count('unit', 'units') }}", "en", "1,200 units"),
+        ("{{ [7] | count('unit', 'units') }}", "en", "1 unit"),
+    ],
+)
+def test_filters_format_values_for_the_language(source: str, language: Language, text: str) -> None:
+    assert compiled(source, language, ZONE).render() == text
+
+
+def test_times_are_shown_in_the_time_zone_of_the_organ() -> None:
+    event = announced(amendments.ProposalReminderDue, UNIT)
+    in_shanghai, in_utc = (announcement_of(event, zone).body for zone in (ZONE, ZoneInfo("UTC")))
+    assert in_shanghai.zh.startswith("可投票至2026年4月25日00:00。")
+    assert in_shanghai.en.startswith("You can vote until 2026-04-25 00:00 (Asia/Shanghai).")
+    assert in_utc.en.startswith("You can vote until 2026-04-24 16:00 (UTC).")
+
+
+@pytest.mark.parametrize("value", [None, date(2026, 1, 1), ["art_27"], True])
+def test_dates_lists_and_other_objects_need_a_filter(value: object) -> None:
+    with pytest.raises(TypeError, match="without a filter"):
+        compiled("{{ value }}", "zh", ZONE).render(value=value)
+
+
+def test_unknown_event_field_is_an_error() -> None:
+    with pytest.raises(UndefinedError, match="reasons"):
+        compiled("{{ reasons }}", "zh", ZONE).render(reason="停电")
+
+
+def test_unknown_key_in_the_head_is_an_error(tmp_path: Path) -> None:
+    text = (FOLDER / "amendments.proposal.called.v1.md").read_text(encoding="utf-8")
+    file = tmp_path / "amendments.proposal.called.v1.md"
+    file.write_text(text.replace("category:", "urgent: yes\ncategory:"), encoding="utf-8")
+    with pytest.raises(TypeError, match="urgent"):
+        read_template(file)
+
+
+@pytest.mark.parametrize(
+    ("kind", "audience"),
+    [
+        ("all", EVERY_MEMBER),
+        ("sector", Audience(AudienceKind.SECTOR, "access_service")),
+        ("members", Audience(AudienceKind.MEMBERS, member_ids=(UNIT,))),
+    ],
+)
+def test_event_can_determine_its_audience(kind: str, audience: Audience) -> None:
+    sector = "access_service" if kind == "sector" else None
+    event = SimpleNamespace(
+        asked=kind, sector=sector, members=[SimpleNamespace(member_id=UNIT)] * (kind == "members")
+    )
+    assert audience_of(event, "asked") == audience
+
+
+def test_reminders_and_receipts_of_a_ballot_name_it() -> None:
+    ballot = Background(ballot=Text("提高比例", "A higher majority"))
+    for type_ in (amendments.ProposalReminderDue, amendments.ProposalVotesCast):
+        title = announcement_of(announced(type_, UNIT), ZONE, background=ballot).title
+        assert (title.zh[-4:], title.en[-17:]) == ("提高比例", "A higher majority")
+
+
+def test_notices_cite_the_article_of_the_rulebook() -> None:
+    """Another convention has its own numbers."""
+    entries = REFERENCE_RULEBOOK.entries.values()
+    others = tuple(replace(entry, article="4") for entry in entries)
+    background = Background(Rulebook(2, others))
+    body = announcement_of(
+        announced(cases.InspectionAnnounced, UNIT), ZONE, background=background
+    ).body
+    assert "第4条" in body.zh
+    assert "Art. 4" in body.en
+
+
+def test_no_template_cites_a_fixed_article() -> None:
+    cited = re.compile(r"第\s*\d+\s*条|Art\.\s*\d")
+    found = [file.stem for file in FOLDER.iterdir() if cited.search(file.read_text("utf-8"))]
+    assert found == []
+
+
+def test_notices_about_two_matters_of_a_unit_have_different_titles() -> None:
+    first, second = (announcement_of(announced(cases.MatterUpdated, UNIT), ZONE) for _ in range(2))
+    assert set(first.title).isdisjoint(second.title)

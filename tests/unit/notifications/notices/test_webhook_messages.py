@@ -1,0 +1,134 @@
+"""The bodies of webhooks, test events and ownership checks."""
+
+import json
+from datetime import UTC, datetime, timedelta, timezone
+from typing import Any
+
+import pytest
+
+from services.notifications.notices.domain import message
+from services.notifications.notices.domain.attempt import Answer, AttemptOutcome
+from services.notifications.notices.domain.message import (
+    CHECK_SCHEDULE,
+    Message,
+    echoes,
+    message_of_member_change,
+    message_of_notice,
+    verification,
+)
+from tests.unit.notifications.examples import NOW, draft, issue
+
+HOST = "https://suite.example"
+MEMBER = f"mem_{'b' * 32}"
+ENDED = "membership.member.ended.v1"
+CHECK = verification("whm_1", "mem_1", "whe_1", "the-challenge", NOW)
+
+
+def body_of(sent: Message) -> dict[str, Any]:
+    body: dict[str, Any] = json.loads(sent.body(HOST, MEMBER))
+    return body
+
+
+def test_webhook_of_a_notice_does_not_contain_its_text() -> None:
+    notice = issue(draft())
+    sent = message_of_notice("whm_1", notice)
+    assert body_of(sent) == {
+        "type": "notifications.circular.issued.v1",
+        "timestamp": "2026-03-10T04:00:00Z",
+        "data": {
+            "notice_id": "ntc_1",
+            "about_id": "cir_1",
+            "number": "C-2026-031",
+            "category": "regulation",
+            "register_version": 48,
+            "acknowledge_by": "2026-03-20",
+            "last_day": "2026-03-20",
+            "url": "https://suite.example/v1/inbox/ntc_1",
+        },
+        "member_id": MEMBER,
+    }
+    assert (sent.notice_id, sent.member_id, sent.endpoint_id) == ("ntc_1", None, None)
+    text = sent.body(HOST, MEMBER).decode()
+    assert notice.title.zh not in text
+    assert notice.body.zh not in text
+
+
+def test_change_to_a_members_data_is_sent_to_that_member() -> None:
+    data: message.Data = {"member_id": "mem_1", "register_version": 3}
+    sent = message_of_member_change("whm_1", ENDED, data, "/v1/x", NOW)
+    assert sent.member_id == "mem_1"
+    assert body_of(sent)["data"] == {
+        "member_id": "mem_1",
+        "register_version": 3,
+        "url": "https://suite.example/v1/x",
+    }
+
+
+def test_timestamp_is_in_utc() -> None:
+    in_shanghai = NOW.astimezone(timezone(timedelta(hours=8)))
+    sent = verification("whm_1", "mem_1", "whe_1", "c", in_shanghai)
+    assert body_of(sent)["timestamp"] == "2026-03-10T04:00:00Z"
+    precise = datetime(2026, 3, 10, 4, 0, 0, 537120, tzinfo=UTC)
+    sent = verification("whm_1", "mem_1", "whe_1", "c", precise)
+    assert body_of(sent)["timestamp"] == "2026-03-10T04:00:00.537120Z"
+
+
+def test_only_test_events_are_marked_as_test() -> None:
+    sent = message.test_event("whm_1", "whe_1", ENDED, {"member_id": "0"}, NOW)
+    assert body_of(sent)["test"] is True
+    assert body_of(sent)["data"] == {"member_id": "0", "url": "https://suite.example/docs/webhooks"}
+    assert "test" not in body_of(CHECK)
+
+
+def test_body_is_compact_and_the_same_in_every_attempt() -> None:
+    assert CHECK.body(HOST, MEMBER) == CHECK.body(HOST, MEMBER)
+    assert b" " not in CHECK.body(HOST, MEMBER)
+
+
+def test_delivery_log_hides_the_challenge() -> None:
+    shown = CHECK.shown_body(HOST, MEMBER)
+    assert "the-challenge" not in shown
+    assert json.loads(shown)["data"]["challenge"] == "…"
+    affair = message_of_member_change("whm_1", ENDED, {"member_id": "mem_1"}, "/v1/x", NOW)
+    assert affair.shown_body(HOST, MEMBER).encode() == affair.body(HOST, MEMBER)
+
+
+@pytest.mark.parametrize(
+    ("body", "is_echo"),
+    [
+        (b"the-challenge", True),
+        (b"  the-challenge\r\n", True),
+        (b'{"challenge": "the-challenge"}', True),
+        (b'{"challenge": "the-challenge", "ok": true}', True),
+        (b"", False),
+        (b"the-challenge and more", False),
+        (b'{"challenge": "another"}', False),
+        (b'{"data": {"challenge": "the-challenge"}}', False),
+        (b'["the-challenge"]', False),
+        (b'"the-challenge"', False),
+        (b'{"challenge": "the-challenge"', False),
+        (b"\xff\xfe", False),
+        (b"[" * 100_000, False),
+    ],
+)
+def test_challenge_is_accepted_as_text_or_json_field(body: bytes, *, is_echo: bool) -> None:
+    """A receiver that only echoes the whole request, such as a debugging page, does not pass."""
+    assert echoes(body, "the-challenge") is is_echo
+
+
+def test_ownership_check_without_returned_challenge_is_unconfirmed() -> None:
+    assert CHECK.judged(Answer.of(204)).outcome is AttemptOutcome.UNCONFIRMED
+    echoed = Answer.of(200, body=b"the-challenge")
+    assert CHECK.judged(echoed) is echoed
+    failed = Answer.of(500, body=b"the-challenge")
+    assert CHECK.judged(failed) is failed
+
+
+def test_other_messages_are_delivered_with_any_2xx() -> None:
+    affair = message_of_member_change("whm_1", ENDED, {"member_id": "mem_1"}, "/v1/x", NOW)
+    assert affair.judged(Answer.of(204)).outcome is AttemptOutcome.DELIVERED
+
+
+def test_unverified_url_gets_at_most_three_requests() -> None:
+    assert CHECK.schedule is CHECK_SCHEDULE
+    assert len(CHECK.schedule) + 1 == 3

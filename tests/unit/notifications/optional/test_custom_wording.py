@@ -1,0 +1,42 @@
+"""Braces that belong to no placeholder never reach members."""
+
+import json
+from pathlib import Path
+from zoneinfo import ZoneInfo
+
+import pytest
+
+from services.notifications.notices.errors import WordingRefused
+from services.notifications.optional.own_words.api.schemas import SaveWords
+from services.notifications.optional.own_words.checking import rendered
+from shared.contracts.amendments import ProposalExtended
+
+SENT = json.loads((Path(__file__).parents[3] / "data/ordinary/full-width-braces.json").read_bytes())
+
+
+def title_of(zh: str) -> str:
+    words = SaveWords.model_validate({**SENT, "title": {**SENT["title"], "zh": zh}}).words()
+    return rendered(ProposalExtended.type, words, ZoneInfo("Asia/Shanghai")).title.zh
+
+
+@pytest.mark.parametrize(
+    "zh",
+    [
+        SENT["title"]["zh"],
+        *("{title_zh}", "{ { title_zh } }", "｛{ title_zh }}", "{{ title_zh }}}", "title_zh }}"),
+        *(
+            "﹛﹛title_zh﹜﹜",
+            "❴title_zh❵",
+            "｛% if reason %｝",
+            "{% if not reason %}｝{% endif %}。",
+        ),
+    ],
+)
+def test_a_brace_outside_a_placeholder_is_refused(zh: str) -> None:
+    with pytest.raises(WordingRefused) as refused:
+        title_of(zh)
+    assert refused.value.errors == [{"pointer": "/title/zh", "code": "brace"}]
+
+
+def test_other_brackets_are_text() -> None:
+    assert title_of("【延期】〔1〕（{{ title_zh }}）").startswith("【延期】〔1〕（")

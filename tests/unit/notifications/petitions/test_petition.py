@@ -1,0 +1,23 @@
+"""Petitions (Art. 19)."""
+
+from datetime import UTC, datetime
+
+import pytest
+
+from services.notifications.petitions.domain import Petition, PetitionStatus, Step, StepKind
+from shared.kernel.actor import Subject
+from shared.kernel.lifecycle import NotAllowedNow
+
+NOW = datetime(2026, 12, 1, tzinfo=UTC)
+
+
+def test_a_petition_can_be_forwarded_several_times_until_its_answer() -> None:
+    petition = Petition("pet_1", "mem_1", "Title", "Text", NOW, NOW)
+    forwarding, answer = (
+        Step(kind=kind, at=NOW, by=Subject("i", "s"), text=None) for kind in StepKind
+    )
+    for step in (forwarding, forwarding, answer):
+        petition.take(step)
+    assert (petition.status, len(petition.steps)) == (PetitionStatus.ANSWERED, 3)
+    with pytest.raises(NotAllowedNow):
+        petition.take(forwarding)

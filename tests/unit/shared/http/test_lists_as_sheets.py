@@ -1,0 +1,112 @@
+"""Lists as spreadsheets."""
+
+import csv
+import io
+import json
+import re
+from typing import Any
+
+import openpyxl
+import pytest
+from pydantic import BaseModel
+
+from shared.http.lists_as_sheets import MARK, _table
+from shared.http.spreadsheet import MOST_CHARACTERS, as_xlsx
+
+ITEM = {
+    "id": "mem_1",
+    "object": "member",
+    "url": "https://x.example",
+    "version": 3,
+    "title": {"zh": "题", "en": "T"},
+    "contact": {"contact_email": "a@b.example"},
+    "sectors": ["a", "b"],
+    "names": ["A Co.", "B Co."],
+    "parties": [{"capacity": "complainant", "legal_name_zh": "甲"}],
+    "at": "2026-03-09T01:02:03Z",
+    "count": 5,
+    "unreachable": False,
+    "group": None,
+}
+
+
+class Person(BaseModel):
+    sub: str
+
+
+class Item(BaseModel):
+    at: str
+    url: str
+    by: Person | None
+    people: list[Person]
+    id: str
+
+
+def rows(
+    kind: str, *items: dict[str, Any], first: tuple[str, ...] = (), released: str = ".*"
+) -> list[list[Any]]:
+    """The cells of a table with ``items``."""
+    table = _table(json.dumps({"items": items}).encode(), kind, Item, first, re.compile(released))
+    if kind == "text/csv":
+        return list(csv.reader(io.StringIO(table.decode(), newline="")))
+    sheet = openpyxl.load_workbook(io.BytesIO(table)).active
+    assert sheet is not None
+    return [list(row) for row in sheet.iter_rows(values_only=True)]
+
+
+def test_each_field_is_a_column_and_inner_objects_have_several() -> None:
+    header, cells = rows("text/csv", ITEM, first=("version", "ceased_on"))
+    assert dict(zip(header, cells, strict=True)) == {
+        "version": "v3",
+        "id": "mem_1",
+        "title_zh": "题",
+        "title_en": "T",
+        "contact_email": "a@b.example",
+        "sectors": "a b",
+        "names": "A Co.; B Co.",
+        "parties": "complainant 甲",
+        "at": "2026-03-09 01:02:03+00:00",
+        "count": "5",
+        "unreachable": "False",
+        "group": "",
+    }
+    assert header[0] == "version"
+
+
+def test_a_csv_file_begins_with_a_byte_order_mark_unless_programs_know_it_without() -> None:
+    assert rows("text/csv", ITEM)[0][0] == f"{MARK}id"
+    assert rows("text/csv", ITEM, first=("id", "at"))[0][0] == "id"
+
+
+def test_an_empty_list_has_all_columns_that_an_item_can_have() -> None:
+    assert rows("text/csv", first=("id",)) == [["id", "at", "by", "people", "by_sub"]]
+
+
+def test_the_columns_are_the_same_whatever_the_rows_hold() -> None:
+    item = {"at": "", "url": "", "people": [], "id": "1"}
+    lists: list[list[dict[str, Any]]] = [[], [item | {"by": None}], [item | {"by": {"sub": "a"}}]]
+    for items in lists:
+        assert set(rows("text/csv", *items)[0]) == {f"{MARK}at", "by", "by_sub", "people", "id"}
+
+
+def test_new_columns_follow_also_those_that_only_a_later_row_has() -> None:
+    items = {"id": 1, "new": 1, "by": None}, {"id": 2, "new": 2, "by": {"sub": "a"}}
+    header, *_ = rows("text/csv", *items, first=("id",), released="id|by|by_sub")
+    assert header == ["id", "by", "by_sub", "new"]
+
+
+@pytest.mark.parametrize("text", ["=1+1", "911100006000373410", "#N/A", "@SUM(1)", "-1", "TRUE"])
+def test_texts_stay_texts_in_a_workbook(text: str) -> None:
+    """Excel would otherwise make numbers and formulas of them."""
+    sheet = openpyxl.load_workbook(io.BytesIO(as_xlsx(["name"], [[text]]))).active
+    assert sheet is not None
+    cell = sheet["A2"]
+    assert (cell.value, cell.data_type, cell.number_format) == (text, "s", "@")
+
+
+def test_a_text_that_is_too_long_for_a_cell_says_so() -> None:
+    sheet = openpyxl.load_workbook(io.BytesIO(as_xlsx(["x"], [["名" * 40_000]]))).active
+    assert sheet is not None
+    text = str(sheet["A2"].value)
+    assert len(text) == MOST_CHARACTERS
+    assert text.endswith("the CSV file has the whole text]")

@@ -1,0 +1,68 @@
+"""Refusals explain themselves to people, in Chinese and English."""
+
+import re
+
+import pytest
+
+from deploy.declared import services
+from services.membership.mandates.errors import ClaimCodeNotValid
+from services.membership.register.errors import WithdrawalDayTooEarly
+from shared.http.problems import language_of
+from shared.kernel.errors import Refusal
+from shared.kernel.lifecycle import NotAllowedNow
+
+NAME = re.compile("``(.+?)``")
+ALL = {refusal for service in services() for refusal in service.all_refusals()}
+
+
+@pytest.mark.parametrize("refusal", sorted(ALL, key=str))
+def test_refusals_have_a_title_and_an_explanation_in_both_languages(
+    refusal: type[Refusal],
+) -> None:
+    own = vars(refusal)
+    assert all(own["title"])
+    assert own["zh"].endswith("。")
+    english = (refusal.__doc__ or "").partition("\n\n")[0]
+    assert set(NAME.findall(own["zh"])) <= set(NAME.findall(english))
+
+
+def test_an_explanation_contains_the_limit() -> None:
+    early = WithdrawalDayTooEarly(earliest_on="2026-12-20")
+    assert early.explained("zh") == "退出最早于 2026-12-20 生效。"
+    assert early.explained("en") == "The withdrawal cannot take effect before 2026-12-20."
+    refused = NotAllowedNow(allowed_actions=["approval", "refusal"])
+    assert refused.explained("en").endswith("Possible now: approval, refusal.")
+
+
+def test_a_known_reason_is_explained_on_its_own() -> None:
+    assert ClaimCodeNotValid(reason="expired").explained("en") == "This code has expired."
+
+
+@pytest.mark.parametrize(
+    ("accepted", "language"),
+    [
+        ("", "en"),
+        ("zh-CN,zh;q=0.9,en;q=0.8", "zh"),
+        ("en;q=0.5, zh-Hans", "zh"),
+        ("en;q=0,zh;q=0.1", "zh"),
+        ("zh;q=0", "en"),
+        ("de, fr;q=0.9", "en"),
+        ("en, zh", "en"),
+        ("zh;q=high", "zh"),
+    ],
+)
+def test_the_preferred_language_counts_and_not_the_first_one(accepted: str, language: str) -> None:
+    assert language_of(accepted) == language
+
+
+def test_no_refusal_cites_an_article_that_another_text_may_lack() -> None:
+    said = [
+        kind().explained(language, code)
+        for kind in ALL
+        if kind.__init__ is Refusal.__init__
+        for language in ("zh", "en")
+        for code in ("none", *kind.reasons)
+    ]
+    assert [
+        text for text in said if re.search(r"Art\. ?\d|第[一二三四五六七八九十\d]+条", text)
+    ] == []
