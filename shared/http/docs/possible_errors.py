@@ -10,12 +10,12 @@ from dataclasses import dataclass
 from dis import get_instructions
 from enum import Enum
 from functools import cache
-from importlib import import_module
-from pkgutil import iter_modules, walk_packages
 from types import CodeType, FunctionType, ModuleType
 from typing import Any, Protocol
 
 from shared.db.pending import ask_second
+from shared.discovery import import_layers
+from shared.http import desk
 from shared.kernel.errors import Refusal
 from shared.kernel.lifecycle import Lifecycle, Withheld, withheld_by
 
@@ -72,13 +72,13 @@ def reached_by(handler: Callable[..., Any], *others: Callable[..., Any], reads: 
     while waiting:
         value = waiting.pop()
         if isinstance(value, FunctionType):
-            rooms = value.__module__.split(".")
-            owner = _class_of(value) if "usecases" in rooms else None
+            layers = value.__module__.split(".")
+            owner = _class_of(value) if "usecases" in layers else None
             if owner and id(owner) not in seen:  # perhaps only a method of the same name
                 undecided.append(value)
             elif inside := _inside(value, service, reads):
                 # Routes and use cases name the action that is taken. The domain names all of them.
-                names |= set() if "domain" in rooms else inside.names
+                names |= set() if "domain" in layers else inside.names
                 headers |= inside.headers
                 waiting += new(inside.values)
         elif isinstance(value, Mapping):
@@ -195,17 +195,12 @@ def _is_named(key: Any, names: set[str]) -> bool:
 def _methods_of(service: str, reads: bool) -> Mapping[str, list[FunctionType]]:
     """The methods and properties of all classes in the package of a service, by name."""
     methods = defaultdict(list)
-    kernel = import_module("shared.kernel")
-    modules = [
-        "shared.http.desk",
-        *(m.name for m in iter_modules(kernel.__path__, "shared.kernel.")),
-    ]
+    modules = [desk, *import_layers("shared.kernel", "kernel")]
     if service.startswith("services."):
-        names = (m.name for m in walk_packages(import_module(service).__path__, f"{service}."))
-        modules += (name for name in names if set(_LAYERS).intersection(name.split(".")))
+        modules += import_layers(service, *_LAYERS)
     for module in modules:
-        for kind in vars(import_module(module)).values():
-            if isinstance(kind, type) and kind.__module__ == module:
+        for kind in vars(module).values():
+            if isinstance(kind, type) and kind.__module__ == module.__name__:
                 for name, member in vars(kind).items():
                     if isinstance(function := _function_in(member), FunctionType):
                         methods[name].append(function)

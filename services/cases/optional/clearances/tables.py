@@ -2,10 +2,8 @@
 
 from sqlalchemy import Column, Table, Text
 
-from shared.db.base import IdText, Instant, new_metadata
-
-metadata = new_metadata()
-
+from services.cases.docket.tables import metadata
+from shared.db.base import IdText, Instant
 
 clearances = Table(
     "clearances",

@@ -3,11 +3,8 @@
 from sqlalchemy import Column, Date, ForeignKey, Table, Text
 
 from services.membership.applications.domain.application import SignedText
-from services.membership.register.tables import members
-from shared.db.base import IdText, Instant, ValueJson, new_metadata
-
-metadata = new_metadata()
-
+from services.membership.register.tables import members, metadata
+from shared.db.base import IdText, Instant, ValueJson
 
 certificates = Table(
     "certificates",

@@ -15,9 +15,8 @@ from sqlalchemy import (
     text,
 )
 
-from shared.db.base import Instant, new_metadata
-
-metadata = new_metadata()
+from services.notifications.notices.tables import metadata
+from shared.db.base import Instant
 
 log_entries = Table(
     "log_entries",
