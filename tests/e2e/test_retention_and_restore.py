@@ -20,6 +20,7 @@ from tests.e2e.scenarios.portal.test_house_rules_and_trial_pages import change_r
 from tests.e2e.test_from_trial_to_deployment import gongyue
 from tests.support.association import Story, association, story_of, with_convention
 from tests.support.documented import document_of
+from tests.support.endpoints import release_waiting_mail
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
 from tests.support.postgres import TestPostgres
@@ -58,7 +59,7 @@ def urls_of(postgres: TestPostgres) -> dict[str, str]:
     return {name: postgres.server.url(name, name) for name in SERVICES}
 
 
-async def enter_lin(story: Story, mails: Mailbox) -> tuple[str, str]:
+async def enter_lin(story: Story, postgres: TestPostgres, mails: Mailbox) -> tuple[str, str]:
     """Lin applies for one unit, and is the contact and a representative of another. Returns the paths of application and mandate."""
     unit, member, lin = story.unit(0), f"/v1/members/{story.units[0]}", story.as_(ACCOUNT)
     body = {**completed("another"), "identifier": IDENTIFIERS[0]}
@@ -73,7 +74,7 @@ async def enter_lin(story: Story, mails: Mailbox) -> tuple[str, str]:
     invitation = {"kind": "entrusted", "name": INVITED, "scopes": ["vote"]}
     await unit.post(f"{member}/invitations", invitation, 201)
     await set_contact(story, ADDRESS, PHONE)
-    await write_to_all(story, mails, ADDRESS)
+    await write_to_all(story, postgres, mails, ADDRESS)
     return application, path_of(mandate)
 
 
@@ -83,13 +84,14 @@ async def set_contact(story: Story, address: str, phone: str) -> None:
     await story.days(1)
 
 
-async def write_to_all(story: Story, mails: Mailbox, address: str) -> None:
+async def write_to_all(story: Story, postgres: TestPostgres, mails: Mailbox, address: str) -> None:
     secretary, before = story.holder(Role.SECRETARY), len(mails.to(address))
     draft = await secretary.post("/v1/circulars", a_circular(), expect=201)
     await secretary.post(f"{path_of(draft)}/issue", headers=ANY)
     await story.days(1)
 
     async def has_arrived() -> bool:
+        await release_waiting_mail(postgres)
         return len(mails.to(address)) > before
 
     await eventually(has_arrived)
@@ -152,7 +154,7 @@ async def test_what_was_deleted_does_not_come_back_with_an_older_backup(
             async with association(suite, 2) as story:
                 mandates = f"/v1/members/{story.units[0]}/representatives"
                 zhou = await story.unit(0).post(mandates, a_mandate(ASKS, name=ASKS_NAME), 201)
-                application, mandate = await enter_lin(story, mails)
+                application, mandate = await enter_lin(story, postgres, mails)
                 await archive.backup(tmp_path / "older.zip", made.services)
                 assert await found_in(postgres) == PERSONAL
                 answer = await leave_and_ask(story, path_of(zhou))
@@ -161,7 +163,7 @@ async def test_what_was_deleted_does_not_come_back_with_an_older_backup(
                 await story.unit(0).post(f"{mandate}/removal")
                 await set_contact(story, "office@unit.example", "01012345678")
                 await let_terms_end(suite, story, postgres)
-                await write_to_all(story, mails, "office@unit.example")
+                await write_to_all(story, postgres, mails, "office@unit.example")
                 await gongyue("backup", str(tmp_path / "newer.zip"), settings=urls)
         listed = (tmp_path / LIST).read_text()
         assert not [value for value in (*PERSONAL, ACCOUNT, ASKS) if value in listed]
@@ -175,4 +177,4 @@ async def test_what_was_deleted_does_not_come_back_with_an_older_backup(
             assert await traces(urls_of(postgres), ACCOUNT, ASKS) <= KEPT_OF_AN_ACCOUNT
             assert (await story.holder(Role.REGISTRAR).get(application))["status"] == "retracted"
             await set_contact(story, "again@unit.example", "01012345678")
-            await write_to_all(story, mails, "again@unit.example")
+            await write_to_all(story, postgres, mails, "again@unit.example")

@@ -1,6 +1,7 @@
 """The conversation does not end with the membership (Art. 19, 22, 28)."""
 
 from collections.abc import AsyncIterator
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -9,6 +10,7 @@ import pytest_asyncio
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.association import Story, association, with_convention
+from tests.support.endpoints import release_waiting_mail
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
 from tests.support.postgres import TestPostgres
@@ -35,8 +37,13 @@ async def suite(postgres: TestPostgres, mails: Mailbox) -> AsyncIterator[Suite]:
         patch.setenv("NOTIFICATIONS_SMTP_URL", mails.url)
         patch.setenv("NOTIFICATIONS_MAIL_FROM", "office@association.example")
         async with embedded(postgres) as suite:
+
+            async def advance(days: int) -> None:
+                await suite.advance(days)
+                await release_waiting_mail(postgres)
+
             await with_convention(suite)
-            yield suite
+            yield replace(suite, advance=advance)
 
 
 async def address_of(story: Story, place: int) -> str:
