@@ -176,6 +176,8 @@ async def test_processes_of_the_first_release_and_of_this_one_work_side_by_side(
     async with served_keys(issuer) as jwks_url:
         services = declared_on(postgres, rabbit, jwks_url)
         before = await asyncio.to_thread(release_of, RELEASED[0], tmp_path / "before")
+        # Earlier tests leave these databases at today's revisions, which the first release does not know.
+        await asyncio.to_thread(postgres.server.drop_databases, [s.name for s in services])
         await asyncio.to_thread(migrate, before, services, administrator)
         await fresh_topology(rabbit.url, [service.name for service in services])
         async with running(services, before, jwks_url, rabbit.url) as processes:

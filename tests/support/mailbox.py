@@ -20,12 +20,14 @@ class Mailbox:
 
     ``url``: for the settings.
 
-    It answers each e-mail after ``seconds``, and refuses what ``fault_in`` finds.
+    It answers each e-mail after ``seconds``, and refuses what ``fault_in`` finds. For addresses in ``slow_recipients`` it waits
+    before the sender transmits the e-mail instead, so that a sender that is killed meanwhile has delivered nothing.
     """
 
     def __init__(self, seconds: float) -> None:
         self.seconds = seconds
         self.refusals: dict[str, str] = {}
+        self.slow_recipients: set[str] = set()
         self.received: list[EmailMessage] = []
         self.url = ""
 
@@ -43,6 +45,8 @@ class Mailbox:
     ) -> str:
         if address in self.refusals:
             return self.refusals[address]
+        if address in self.slow_recipients:
+            await asyncio.sleep(self.seconds)
         envelope.rcpt_tos.append(address)
         return "250 OK"
 
@@ -56,7 +60,8 @@ class Mailbox:
         if fault := fault_in(email, envelope.content):
             return f"550 5.7.1 {fault}"
         self.received.append(email)
-        await asyncio.sleep(self.seconds)
+        if email["To"] not in self.slow_recipients:
+            await asyncio.sleep(self.seconds)
         return "250 OK, kept"
 
     def to(self, address: str) -> list[EmailMessage]:

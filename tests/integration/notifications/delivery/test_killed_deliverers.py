@@ -211,6 +211,8 @@ async def mail_while_killed(
     async with office.database.begin() as work:
         await save_contacts(work, {unit: f"{unit}@unit.example" for unit in units})
     async with mailbox(seconds=0.3) as box:
+        # A kill then interrupts some e-mails before the server has them, and others before it has confirmed them.
+        box.slow_recipients = {f"{unit}@unit.example" for unit in units[::2]}
         await office.issue()
         await deliver_while_killed(
             office, box.received, kills=kills, module=module, smtp_url=box.url
@@ -251,9 +253,9 @@ async def test_recording_deliveries_before_sending_them_loses_webhooks(office: O
 async def test_recording_emails_before_sending_them_loses_some(office: Office) -> None:
     """Negative control: e-mails that were about to be sent when the process was killed never arrive."""
     received = await mail_while_killed(
-        office, 600, kills=4, module="tests.support.hasty_deliverers"
+        office, 300, kills=1, module="tests.support.hasty_deliverers"
     )
-    assert len(received) < 600
+    assert len(received) < 300
 
 
 @pytest.mark.soak
