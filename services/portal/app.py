@@ -44,9 +44,11 @@ from services.portal.reading import has_left, read, read_named, values_for
 from services.portal.redirects import address_of, in_both_languages, to_own_language
 from services.portal.schema import Calls, Schema
 from services.portal.sign_in import MANY, TRIED, SignIn, own_path
+from services.portal.template_cache import MemoryBytecodeCache
 from services.portal.words import Words, acts
 
 HERE = Path(__file__).parent
+_COMPILED = MemoryBytecodeCache()
 POLICY = (
     "default-src 'none'; style-src 'self'; img-src 'self'; base-uri 'none'; frame-ancestors 'none'"
 )
@@ -102,6 +104,7 @@ class Portal:
         self._units, self._officers = KnownUnits(), KnownOfficers()
         self._templates = Environment(
             loader=FileSystemLoader(HERE / "pages"),
+            bytecode_cache=_COMPILED,
             autoescape=True,
             auto_reload=False,  # it would look at the files of all templates for each page
             trim_blocks=True,

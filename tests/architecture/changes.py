@@ -9,9 +9,8 @@ from typing import Any
 import yaml
 
 from shared.contracts.catalog import CATALOG
-from shared.messaging.memory import MemoryBus
-from shared.service import Part, create_app
-from tests.architecture.source_code import ROOT, SERVICES, declared
+from tests.architecture.source_code import ROOT, SERVICES
+from tests.support.documented import openapi_documents
 from tests.support.releases import RELEASED
 
 Document = Mapping[str, Any]
@@ -114,7 +113,7 @@ def changes_as_lines() -> Iterator[str]:
     """The data of the page ``/docs/changes``, as JSON."""
     folder = ROOT / "tests" / "released" / RELEASED[-1]
     old = [json.loads((folder / f"openapi-{name}.json").read_bytes()) for name in SERVICES]
-    new = [create_app(declared(name), MemoryBus(), parts={Part.API}).openapi() for name in SERVICES]
+    new = [openapi_documents()[name] for name in SERVICES]
     sections = changes(old, new)
     events = yaml.safe_load((folder / "interface.yaml").read_bytes())["events"]
     for name in sorted(CATALOG.keys() - events):

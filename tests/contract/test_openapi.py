@@ -12,7 +12,7 @@ from shared.http.docs.joined import joined
 from shared.http.docs.json_schema import NULL, SCHEMAS, Schema, name_in, objects_in, used_by
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, create_app
-from tests.support.documented import check_documented
+from tests.support.documented import check_documented, openapi_documents
 
 Documents = dict[str, Schema]
 
@@ -39,7 +39,7 @@ READS_WITH_A_CONFLICT = {
 
 @pytest.fixture(scope="module")
 def documents() -> Documents:
-    return {s.name: create_app(s, MemoryBus(), parts={Part.API}).openapi() for s in services()}
+    return openapi_documents()
 
 
 @pytest.fixture(scope="module")

@@ -15,12 +15,12 @@ from deploy.declared import services
 from shared.contracts.asyncapi import EVENTS_EXCHANGE
 from shared.contracts.base import Envelope
 from shared.kernel.addresses import ADDRESS
-from shared.messaging.memory import MemoryBus
-from shared.service import Part, Service, create_app
+from shared.service import Service
 from tests.contract.freeze import SCHEMAS
 from tests.released.documents import breaks
 from tests.released.schemas import Comparison
 from tests.released.surface import FOLDER, RELEASES, surface, surface_breaks
+from tests.support.documented import openapi_documents
 
 NEVER_SENT = (
     ("GET /v1/proposals/{proposal_id}/supports: response 404", "provision_unknown"),
@@ -98,7 +98,7 @@ def check(found: Iterable[str]) -> None:
 
 @pytest.mark.parametrize("service", services(), ids=lambda service: service.name)
 def test_clients_of_the_released_api_work(service: Service) -> None:
-    today = create_app(service, MemoryBus(), parts={Part.API}).openapi()
+    today = openapi_documents()[service.name]
     for commit in RELEASES:
         file = FOLDER / commit / f"openapi-{service.name}.json"
         check(breaks(json.loads(file.read_text(encoding="utf-8")), today))

@@ -9,6 +9,7 @@ from typing import Any
 import httpx
 from fastapi import FastAPI
 
+from deploy.declared import services
 from services.portal.schema import Calls
 from services.portal.words import acts
 from shared.http.problems import (
@@ -27,6 +28,8 @@ from shared.http.problems import (
     Unavailable,
 )
 from shared.kernel.errors import TooOften
+from shared.messaging.memory import MemoryBus
+from shared.service import Part, create_app
 
 OF_EVERY_OPERATION = {
     kind.code
@@ -88,6 +91,12 @@ def _check_actions(apps: Sequence[FastAPI], path: str, body: Any) -> None:
         found = [_calls_of(app).of_action(path.removeprefix("/v1/"), action) for app in apps]
         assert any(found), f"{path} allows {action!r}, which is no operation"
         assert any(a.operation.call in acts() for a in found if a), f"{action!r} has no words"
+
+
+@cache
+def openapi_documents() -> dict[str, dict[str, Any]]:
+    """The OpenAPI document of each service with default settings. They are generated once, so do not change them."""
+    return {s.name: create_app(s, MemoryBus(), parts={Part.API}).openapi() for s in services()}
 
 
 def document_of(app: FastAPI) -> dict[str, Any]:

@@ -5,6 +5,7 @@ from typing import Any
 import httpx
 import schemathesis
 
+from tests.support.documented import document_of
 from tests.support.requests import Operation
 from tests.support.world import World
 
@@ -30,7 +31,7 @@ def operation_id_of(service: str, name: str) -> str:
 def documents_of(world: World) -> dict[str, Any]:
     """The OpenAPI documents of the services."""
     return {
-        service: schemathesis.openapi.from_dict(without_tokens(app.openapi()))
+        service: schemathesis.openapi.from_dict(without_tokens(document_of(app)))
         for service, app in world.apps.items()
     }
 

@@ -17,6 +17,7 @@ from shared.http.access import Access
 from shared.kernel.actor import Actor
 from tests.integration.http.api_documents import check_response, documents_of
 from tests.integration.http.authority import AUTHORITY, row_of
+from tests.support.documented import document_of
 from tests.support.requests import REQUESTS, Operation
 from tests.support.text_requests import ONCE
 from tests.support.world import Request, Who, World
@@ -57,7 +58,7 @@ def documented(world: World) -> set[Operation]:
     return {
         (service, operation["operationId"].removesuffix(f"_of_{service}"))
         for service, app in world.apps.items()
-        for path in app.openapi()["paths"].values()
+        for path in document_of(app)["paths"].values()
         for operation in path.values()
     }
 
@@ -73,7 +74,7 @@ async def test_operation_ids_are_unique_over_all_services(world: World) -> None:
     ids = [
         operation["operationId"]
         for app in world.apps.values()
-        for path in app.openapi()["paths"].values()
+        for path in document_of(app)["paths"].values()
         for operation in path.values()
     ]
     assert len(set(ids)) == len(ids)
