@@ -6,10 +6,13 @@ from pathlib import Path
 from typer.testing import CliRunner
 
 from deploy.cli import app
+from deploy.demo.caller import Caller
+from shared.kernel.actor import Role
 from tests.e2e.pages.cases import file_a_dispute
 from tests.e2e.pages.notices import A_CIRCULAR
 from tests.e2e.pages.visitor import Visitor
 from tests.support.postgres import TestPostgres, connected
+from tests.support.topologies import Suite
 
 PROOF, ORIGINAL = "Download the proof", "Download the original"
 
@@ -22,10 +25,12 @@ async def save(they: Visitor, link: str, folder: Path) -> None:
     await file.save_as(folder / file.suggested_filename)
 
 
-async def sign_checkpoint(postgres: TestPostgres) -> None:
-    """Let the next checkpoint of the public log be due. Otherwise it takes a minute."""
+async def sign_checkpoint(suite: Suite, postgres: TestPostgres) -> None:
+    """Sign a checkpoint of the public log now. Otherwise it takes a minute, and the timer looks only twice in it."""
     async with connected(postgres.server.url("notifications", "notifications")) as connection:
         await connection.execute("UPDATE log_state SET signed_at = '-infinity'")
+    operator = Caller(suite.http, suite.issuer.token(sub="dev:operator", roles=[Role.OPERATOR]))
+    await operator.post("/v1/test-clock", {"seconds": 1})  # runs all timers
 
 
 async def check_what_was_recorded(they: Visitor, folder: Path, postgres: TestPostgres) -> None:
@@ -39,7 +44,7 @@ async def check_what_was_recorded(they: Visitor, folder: Path, postgres: TestPos
     await they.become("member-a")
     await they.open("/inbox")
     await they.sees("关于日志的通知")
-    await sign_checkpoint(postgres)
+    await sign_checkpoint(they.suite, postgres)
     await they.follow("关于日志的通知")
     await they.sees(PROOF)
     await save(they, PROOF, folder)

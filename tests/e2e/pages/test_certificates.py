@@ -37,7 +37,7 @@ async def code_on(they: Visitor, postgres: TestPostgres) -> str:
     code = they.page.get_by_role("link", name="Scan the code")
 
     async def is_in_log() -> bool:
-        await sign_checkpoint(postgres)
+        await sign_checkpoint(they.suite, postgres)
         await they.page.reload()
         return await code.count() == 1
 

@@ -41,6 +41,12 @@ class Published:
         next_release(services(), folder)
         cli = folder / "deploy" / "cli.py"
         cli.write_text(NEVER_READY + cli.read_text())
+        releases = folder / "deploy" / "small" / "releases.py"
+        impatient, found = re.subn(
+            r"(?m)^READY_SECONDS = \d+$", "READY_SECONDS = 3", releases.read_text()
+        )
+        assert found == 1
+        releases.write_text(impatient)  # a release waits for its own start, which never comes here
         self._release("broken", "90.1.0")
 
     def locks(self) -> list[str]:

@@ -3,11 +3,8 @@
 import asyncio
 import json
 import re
-import shutil
 import subprocess
-import sys
 from collections.abc import Iterator
-from contextlib import contextmanager
 from datetime import datetime, timedelta
 from html import unescape
 from pathlib import Path
@@ -20,10 +17,10 @@ from deploy import verify
 from deploy.trial.provider import PEOPLE
 from deploy.trial.suite import stored
 from tests.integration.deploy.trial.test_up import execute
-from tests.support.ports import free_port
+from tests.support.example import command, copy_example, remove_server, running
 from tests.support.reader import main_of
 
-pytestmark = pytest.mark.timeout(600)
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
 CLOSED = timedelta(days=31)
 TASKS = {
@@ -46,31 +43,7 @@ TASKS = {
 @pytest.fixture
 def data(tmp_path: Path) -> Iterator[Path]:
     yield tmp_path
-    if (tmp_path / "postgres").is_symlink():  # if the test runs as root
-        shutil.rmtree((tmp_path / "postgres").resolve())
-
-
-def command(data: Path, *options: str) -> list[str]:
-    return [sys.executable, "-u", "-m", "deploy.cli", "up", "--data", str(data), *options]
-
-
-@contextmanager
-def running(data: Path, *options: str, is_killed: bool = False) -> Iterator[httpx.Client]:
-    """A visitor of the running command."""
-    port = free_port()
-    with subprocess.Popen(
-        command(data, "--port", str(port), *options), stdout=subprocess.PIPE, text=True
-    ) as process:
-        try:
-            assert any("Gongyue is running" in line for line in process.stdout or ())
-            url = (data / "url").read_text()
-            with httpx.Client(
-                base_url=url, follow_redirects=True, timeout=60, trust_env=False
-            ) as visitor:
-                yield visitor
-        finally:
-            process.kill() if is_killed else process.terminate()
-            process.communicate()
+    remove_server(tmp_path)
 
 
 def refusal_of_fresh(data: Path) -> str:
@@ -147,8 +120,11 @@ def the_recount_holds(visitor: httpx.Client) -> None:
     assert verify.run(visitor.get(found[1]).content, seal=found[2])[0]
 
 
-def test_everybody_has_a_task_after_a_month_and_in_a_fresh_example(data: Path) -> None:
+def test_everybody_has_a_task_after_a_month_and_in_a_fresh_example(
+    data: Path, tmp_path_factory: pytest.TempPathFactory
+) -> None:
     """One story, because each example takes half a minute."""
+    copy_example(data, tmp_path_factory)
     with running(data, "--demo", is_killed=True) as visitor:
         assert "is in use by process" in refusal_of_fresh(data)
         before = now_in(visitor)

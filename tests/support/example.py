@@ -1,0 +1,65 @@
+"""Runs ``gongyue up`` as a process. The example association is built once per test run, and copied for each use."""
+
+import os
+import shutil
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+import httpx
+import pytest
+
+from deploy.postgres.data_folder import persistent_home
+from tests.support.downloads import alone_in
+from tests.support.ports import free_port
+
+
+def command(data: Path, *options: str) -> list[str]:
+    return [sys.executable, "-u", "-m", "deploy.cli", "up", "--data", str(data), *options]
+
+
+@contextmanager
+def running(data: Path, *options: str, is_killed: bool = False) -> Iterator[httpx.Client]:
+    """A visitor of the running command."""
+    port = free_port()
+    with subprocess.Popen(
+        command(data, "--port", str(port), *options), stdout=subprocess.PIPE, text=True
+    ) as process:
+        try:
+            assert any("Gongyue is running" in line for line in process.stdout or ())
+            url = (data / "url").read_text()
+            with httpx.Client(
+                base_url=url, follow_redirects=True, timeout=60, trust_env=False
+            ) as visitor:
+                yield visitor
+        finally:
+            process.kill() if is_killed else process.terminate()
+            process.communicate()
+
+
+def remove_server(data: Path) -> None:
+    """Remove the files of PostgreSQL, which are outside ``data`` if the tests run as root."""
+    if (data / "postgres").is_symlink():
+        shutil.rmtree((data / "postgres").resolve(), ignore_errors=True)
+
+
+def copy_example(data: Path, folders: pytest.TempPathFactory) -> None:
+    """Fill the data folder ``data`` as ``gongyue up --demo`` does."""
+    own = folders.getbasetemp()
+    is_worker = "PYTEST_XDIST_WORKER" in os.environ  # noqa: TID251 - set by pytest-xdist
+    shared = (own.parent if is_worker else own) / "example"
+    with alone_in(shared):
+        if not (shared / "pgdata").exists():
+            with running(shared, "--demo"):
+                pass
+            _copy(shared / "postgres" / "pgdata", shared)
+            remove_server(shared)
+    _copy(shared / "pgdata", persistent_home(data / "postgres"))
+    _copy(shared / "keys", data)
+
+
+def _copy(source: Path, folder: Path) -> None:
+    """Unlike ``shutil``, this keeps the owner."""
+    subprocess.run(["cp", "-a", source, folder], check=True)
