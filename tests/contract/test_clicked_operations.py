@@ -1,0 +1,15 @@
+"""Every operation that changes something is clicked in the browser tests, or has a reason why not."""
+
+from services.portal.schema import Calls
+from tests.e2e.pages.operations import CLICKED, OTHERWISE
+from tests.support.documented import openapi_documents
+
+
+def test_every_operation_is_clicked_or_has_a_reason() -> None:
+    calls = Calls(list(openapi_documents().values()))
+    operations = [one for _, one in calls.operations if "/operations/" not in one.template]
+    assert {one.call for one in operations} >= CLICKED
+    not_clicked = {one.template for one in operations if one.call not in CLICKED}
+    assert not_clicked == OTHERWISE.keys(), (
+        "click it in tests/e2e/pages and add it to clicked.txt there, or give a reason in OTHERWISE"
+    )
