@@ -10,6 +10,9 @@ PYTHON := $(BIN)/python
 INSTALLED := .venv/.installed
 compose = docker compose
 workers = auto
+PYTEST = $(PYTHON) -m pytest --quiet -n $(workers) --max-worker-restart 1 --dist loadfile --no-loadscope-reorder
+# All other files in tests/e2e are slow, so `make test` need not even import them.
+FAST = tests/unit tests/architecture tests/contract tests/released tests/e2e/test_demo.py tests/integration
 step = @printf '%s\n' '── $(1)'
 
 .PHONY: help
@@ -44,18 +47,13 @@ up: $(INSTALLED) ## serve the suite here until Ctrl-C (data in .gongyue)
 ## Checking --------------------------------------------------------------------------------------
 
 .PHONY: check
-check: lint rules types imports test ## everything that must hold before a commit is accepted
+check: lint types imports test test-slow ## everything that CI runs
 
 .PHONY: lint
 lint: $(INSTALLED) ## ruff: rules and format
 	$(call step,lint)
 	@$(BIN)/ruff check --quiet .
 	@$(BIN)/ruff format --check --quiet .
-
-.PHONY: rules
-rules: $(INSTALLED) ## the tests of the domain, which need no server
-	$(call step,rules)
-	@report=$$($(PYTHON) -m pytest --quiet tests/unit/membership tests/unit/cases tests/unit/amendments tests/unit/notifications 2>&1) || { printf '%s\n' "$$report"; exit 1; }
 
 .PHONY: types
 types: $(INSTALLED) ## mypy --strict
@@ -68,14 +66,19 @@ imports: $(INSTALLED) ## who may import whom
 	@report=$$($(BIN)/lint-imports --no-logo 2>&1) || { printf '%s\n' "$$report"; exit 1; }
 
 .PHONY: test
-test: rabbitmq ## all tiers of the tests; `make test only=tests/unit workers=1` for some
+test: rabbitmq-if-possible ## the fast tests; `make test only=tests/e2e/pages workers=1` for some, fast or slow
 	$(call step,tests)
-	@$(PYTHON) -m pytest --quiet -n $(workers) --max-worker-restart 1 --dist loadfile --no-loadscope-reorder -m 'not soak' $(only)
+	@$(PYTEST) $(if $(only),-m 'not soak' $(only),-m 'not slow and not soak' $(FAST))
+
+.PHONY: test-slow
+test-slow: rabbitmq-if-possible ## browser, installer, containers, cluster, crashes and long scenarios
+	$(call step,slow tests)
+	@$(PYTEST) -m 'slow and not soak' $(only)
 
 .PHONY: soak
-soak: rabbitmq ## the long runs
+soak: rabbitmq ## large sizes, long random runs and old releases; before each release
 	$(call step,soak)
-	@$(PYTHON) -m pytest --quiet -m soak
+	@$(PYTEST) --dist worksteal -m soak $(only)
 
 .PHONY: proof
 proof: $(INSTALLED) ## run docker-compose.yml, play the main job on it, break it (needs Docker)
@@ -90,6 +93,12 @@ bench: rabbitmq ## how fast it is against peers and limits; `make bench only=rel
 rabbitmq: $(INSTALLED)
 	$(call step,rabbitmq)
 	@sh tests/support/install_rabbitmq.sh
+
+# Without RabbitMQ, pytest skips the tests that need it and says how to get it. In CI, that skip fails.
+.PHONY: rabbitmq-if-possible
+rabbitmq-if-possible: $(INSTALLED)
+	$(call step,rabbitmq)
+	@sh tests/support/install_rabbitmq.sh >/dev/null 2>&1 || true
 
 ## Writing ---------------------------------------------------------------------------------------
 

@@ -76,6 +76,7 @@ def official_schema(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Any]:
     return read
 
 
+@pytest.mark.slow
 def test_the_document_matches_the_official_schema(official_schema: dict[str, Any]) -> None:
     found = [
         f"{'/'.join(map(str, error.absolute_path))}: {error.message[:200]}"
@@ -84,6 +85,7 @@ def test_the_document_matches_the_official_schema(official_schema: dict[str, Any
     assert found == []
 
 
+@pytest.mark.slow
 def test_the_official_schema_rejects_an_invalid_document(official_schema: dict[str, Any]) -> None:
     wrong = json.loads(json.dumps(document()))
     first = next(iter(wrong["channels"].values()))

@@ -1,11 +1,14 @@
 """The documentation pages in a browser, checked by axe-core."""
 
+import pytest
 from axe_playwright_python.async_playwright import Axe
 
 from deploy.declared import services
 from deploy.gateway.hub import create_hub
 from tests.integration.http.sockets import listening
 from tests.support.browser import chromium
+
+pytestmark = pytest.mark.slow
 
 PAGES = ("", "/webhooks", "/events", "/problems", "/problems/not_found", "/notifications")
 PAGES += ("/proofs", "/changes")

@@ -1,6 +1,6 @@
-"""Runs the demonstration in one process and in separate processes, then checks that no data were lost.
+"""The main job end to end: runs the demonstration, then checks that no data were lost.
 
-The daily tests run it with the commands of the tour.
+``make test`` runs it in one process, ``make soak`` also in separate processes with RabbitMQ.
 """
 
 import asyncio
@@ -20,12 +20,12 @@ from tests.support.losses import Rows, counted, losses
 from tests.support.postgres import TestPostgres
 from tests.support.topologies import Suite, embedded, separate
 
-pytestmark = pytest.mark.soak
-
 MEMBERS = 60
 
 
-@pytest.fixture(params=["embedded", pytest.param("separate", marks=pytest.mark.rabbit)])
+@pytest.fixture(
+    params=["embedded", pytest.param("separate", marks=[pytest.mark.rabbit, pytest.mark.soak])]
+)
 async def suite(request: pytest.FixtureRequest, postgres: TestPostgres) -> AsyncIterator[Suite]:
     if request.param == "embedded":
         async with embedded(postgres) as running:
@@ -87,6 +87,7 @@ async def test_the_demonstration_succeeds_and_loses_no_data(
         assert any(loss in lost for lost in await asyncio.to_thread(losses, rows))
 
 
+@pytest.mark.soak
 @pytest.mark.rabbit
 async def test_a_killed_service_loses_nothing(postgres: TestPostgres, rabbit: RabbitNode) -> None:
     """Membership and notifications are killed after an import. All members still get the circular exactly once."""

@@ -19,6 +19,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Self
 
+NOT_INSTALLED = "needs RabbitMQ; to install it, run: sudo sh tests/support/install_rabbitmq.sh"
 MANAGEMENT = ("rabbitmq_management", "rabbitmq_web_dispatch")
 _PATH = (
     f"{os.defpath}:/usr/sbin:/usr/local/bin:/usr/local/sbin:/opt/homebrew/sbin:/opt/homebrew/bin"
@@ -290,13 +291,21 @@ def _finish(process: subprocess.Popen[bytes] | None, *signals: signal.Signals) -
         process.wait()
 
 
+def is_installed() -> bool:
+    """Whether this machine has RabbitMQ's files."""
+    return _server_script() is not None
+
+
+def _server_script() -> str | None:
+    packaged = Path("/usr/lib/rabbitmq/bin/rabbitmq-server")
+    return str(packaged) if packaged.exists() else shutil.which("rabbitmq-server", path=_PATH)
+
+
 def _installation() -> Path:
     """The folder with RabbitMQ's sbin and plugins."""
-    packaged = Path("/usr/lib/rabbitmq/bin/rabbitmq-server")
-    found = str(packaged) if packaged.exists() else shutil.which("rabbitmq-server", path=_PATH)
+    found = _server_script()
     if found is None:
-        script = Path(__file__).with_name("install_rabbitmq.sh")
-        raise RabbitUnavailable(f"RabbitMQ is not installed; run: sh {script}")
+        raise RabbitUnavailable(NOT_INSTALLED)
     return Path(found).resolve().parent.parent
 
 

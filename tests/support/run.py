@@ -1,14 +1,15 @@
-"""How the tests run: with how many workers, which may be skipped, and what the run reports."""
+"""How the tests run: their tiers and order, the number of workers, what may be skipped, and the final report."""
 
 import gc
 import os
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Generator
 from contextlib import suppress
 from pathlib import Path
 
 import pytest
 
+from tests.support.broker import NOT_INSTALLED, is_installed
 from tests.support.data import NO_REAL_CONVENTION
 
 WORKER_BYTES = 2 * 1024**3
@@ -21,8 +22,11 @@ MAY_BE_SKIPPED = (
 )
 """The reasons for which CI may skip a test. Elsewhere, a test is also skipped if a program is missing."""
 
-LONG_RUN = 60
-"""Seconds of a run after which it says what took them."""
+SCENARIOS = Path(__file__).parents[1] / "e2e"
+MAIN_JOB = SCENARIOS / "test_demo.py"
+
+LONG_RUN = 10
+"""A run of more seconds than this ends with its slowest files."""
 
 
 def workers_for(cores: int, memory: int) -> int:
@@ -54,6 +58,27 @@ def pytest_collection() -> Generator[None, object, object]:
         gc.enable()
 
 
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """Mark the scenarios as slow. Start with the files that have the longest timeouts, so that no worker ends alone."""
+    timeouts: dict[Path, float] = defaultdict(float)
+    for item in items:
+        if item.path.is_relative_to(SCENARIOS) and item.path != MAIN_JOB:
+            item.add_marker("slow")
+        timeout = item.get_closest_marker("timeout")
+        if timeout and not item.get_closest_marker("soak"):
+            timeouts[item.path] = max(timeouts[item.path], timeout.args[0])
+    items.sort(key=lambda item: -timeouts[item.path])
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    """Skip the tests that need RabbitMQ if it is not installed."""
+    needs_it = item.get_closest_marker("rabbit") or "rabbit" in getattr(item, "fixturenames", ())
+    if needs_it and not is_installed():
+        pytest.skip(NOT_INSTALLED)
+
+
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport() -> Generator[None, pytest.TestReport, pytest.TestReport]:
     """Let a test fail in CI if it is skipped for a reason that is not on the list."""
@@ -73,7 +98,11 @@ def pytest_report_teststatus(report: pytest.TestReport) -> tuple[str, str, str] 
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
-    """Print the ten slowest files."""
+    """Print one line for each reason to skip tests, and the ten slowest files."""
+    skipped = terminalreporter.stats.get("skipped", [])
+    reasons = Counter(report.longrepr[2].removeprefix("Skipped: ") for report in skipped)
+    for reason, count in reasons.items():
+        terminalreporter.write_line(f"{count} skipped: {reason}")
     seconds: Counter[str] = Counter()
     for reports in terminalreporter.stats.values():
         for report in reports:

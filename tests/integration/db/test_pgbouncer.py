@@ -18,6 +18,8 @@ from tests.support.ports import free_port
 from tests.support.postgres import ZONE
 from tests.support.tools import ToolMissing, find_tool
 
+pytestmark = pytest.mark.slow
+
 CONFIGURATION = """
 [databases]
 * = host={sockets}

@@ -20,6 +20,8 @@ from tests.support.keeping import keeping
 from tests.support.postgres import ZONE, TestPostgres, read_value
 from tests.support.suite import SUITE
 
+pytestmark = pytest.mark.slow
+
 SOON, YEAR = timedelta(seconds=2), timedelta(days=365)
 CREATE = text("CREATE TABLE items (id text PRIMARY KEY, due_at timestamptz, done_at timestamptz)")
 SAVE = text(

@@ -16,6 +16,8 @@ from services.notifications.settings import NotificationsSettings
 from shared.settings import ServiceSettings, SuiteSettings, mail_server, reasons
 from tests.architecture.source_code import ROOT
 
+pytestmark = pytest.mark.slow
+
 SECRET = "5ecret"
 
 BAD = [

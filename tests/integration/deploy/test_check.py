@@ -35,7 +35,7 @@ from tests.support.topology import fresh_topology
 OLD, NEW = "1a" * 32, "2b" * 32
 NAMES = ("membership", "cases", "amendments", "notifications")
 
-pytestmark = pytest.mark.rabbit
+pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 
 
 @pytest.fixture

@@ -18,7 +18,7 @@ from tests.support.eventually import eventually
 from tests.support.postgres import read_value
 from tests.support.topology import fresh_topology
 
-pytestmark = pytest.mark.rabbit
+pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 
 PUBLISHED = text("SELECT published_at IS NOT NULL FROM outgoing_events")
 

@@ -19,7 +19,7 @@ from tests.support.keeping import keeping
 from tests.support.processes import kept
 from tests.support.topology import fresh_topology
 
-pytestmark = pytest.mark.rabbit
+pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 
 MESSAGES, BATCH, KILLS = 4_000, 100, 2
 GOOD = 499

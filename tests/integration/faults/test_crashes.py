@@ -14,6 +14,8 @@ from tests.support.history import Effect, Verdict, judge
 from tests.support.processes import kept
 from tests.support.topology import fresh_topology
 
+pytestmark = pytest.mark.slow
+
 TRANSACTIONS, AGGREGATES = 1_000, 100
 Floor = Callable[[], Awaitable[Database]]
 
@@ -68,7 +70,7 @@ async def _all_published(publisher: Database) -> bool:
     return not waiting
 
 
-@pytest.mark.soak  # daily: the same on the bus in the process, and test_broker_killed
+@pytest.mark.soak  # test-slow has the same on the bus in the process, and test_broker_killed
 @pytest.mark.rabbit
 @pytest.mark.parametrize("relays", [1, 4])
 async def test_events_over_rabbitmq_have_one_effect_although_the_broker_is_killed(

@@ -20,7 +20,7 @@ from tests.support.eventually import eventually
 from tests.support.keeping import keeping
 from tests.support.topology import fresh_topology
 
-pytestmark = pytest.mark.rabbit
+pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 
 SERVICE = "notifications"
 

@@ -30,7 +30,7 @@ from tests.support.postgres import FLOOR, ZONE, create_tables
 from tests.support.topology import fresh_topology
 from tests.support.worker import BINDINGS, LISTENER, REACTIONS
 
-pytestmark = pytest.mark.rabbit
+pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 
 SOME_DAY = datetime(2026, 3, 10, tzinfo=UTC)
 BEFORE, LAST = 5, 45

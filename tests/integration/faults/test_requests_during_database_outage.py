@@ -17,6 +17,8 @@ from shared.messaging.memory import MemoryBus
 from tests.support.eventually import eventually
 from tests.support.suite import SUITE, running
 
+pytestmark = pytest.mark.slow
+
 UNKNOWN = "/v1/members/mem_01a29698acb0755187a025916ad46466/withdrawal"
 ALIKE = 4
 WORKING = {"GET 200", "POST 403"}

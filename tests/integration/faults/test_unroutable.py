@@ -24,7 +24,7 @@ from tests.support.history import Effect, judge
 from tests.support.parts import side
 from tests.support.topology import fresh_topology
 
-pytestmark = pytest.mark.rabbit
+pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 
 BULLETINS = "membership.bulletin.#"
 EVENTS, AGGREGATES = 200, 20

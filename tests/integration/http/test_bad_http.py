@@ -14,11 +14,12 @@ from shared.http import bodies
 from shared.http.server.middleware import HEADER_BYTES, HEADER_FIELDS
 from tests.integration.http.canary import CANARY, assert_problem
 from tests.integration.http.sockets import Listening, as_bytes, listening, read_answer
+from tests.support.documented import document_of
 from tests.support.eventually import eventually
 from tests.support.suite import SUITE
 from tests.support.world import Who, World
 
-pytestmark = pytest.mark.asyncio(loop_scope="session")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 UNSUPPORTED = ("OPTIONS", "TRACE", "PROPFIND", CANARY.upper())
 CSV = {"Content-Type": "text/csv"}
@@ -31,10 +32,11 @@ async def server(world: World) -> AsyncIterator[Listening]:
         yield server
 
 
+@pytest.mark.slow
 async def test_unsupported_methods_get_405(world: World, log: pytest.LogCaptureFixture) -> None:
     public = world.as_(Who.PUBLIC)
     for app in world.apps.values():
-        for template in app.openapi()["paths"]:
+        for template in document_of(app)["paths"]:
             path = re.sub(r"{\w+}", "1", template)
             for method in UNSUPPORTED:
                 answer = await public.ask(method, path)

@@ -14,7 +14,7 @@ from shared.http.problems import MEDIA_TYPE
 from tests.integration.http.canary import CANARY, assert_problem
 from tests.support.world import Who, World, a_circular, a_mandate
 
-pytestmark = pytest.mark.asyncio(loop_scope="session")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 JSON = "application/json"
 UNUSED_ID = "0" * 32

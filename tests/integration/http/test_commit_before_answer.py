@@ -20,6 +20,8 @@ from tests.support.requests import READS, REQUESTS, Operation
 from tests.support.text_requests import ONCE
 from tests.support.world import Request, World, fresh_services, running_world
 
+pytestmark = pytest.mark.slow
+
 in_module_loop = pytest.mark.asyncio(loop_scope="module")
 
 ROOT = Path(__file__).parents[3]

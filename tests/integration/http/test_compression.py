@@ -7,7 +7,7 @@ from tests.integration.http.sockets import listening
 from tests.support.gateway import running_gateway
 from tests.support.world import Who, World
 
-pytestmark = pytest.mark.asyncio(loop_scope="session")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 
 async def test_long_responses_are_compressed_for_clients_that_accept_it(world: World) -> None:

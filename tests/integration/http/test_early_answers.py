@@ -13,7 +13,7 @@ from tests.integration.http.sockets import as_bytes, listening, read_answer
 from tests.support.suite import SUITE
 from tests.support.world import Who, World
 
-pytestmark = pytest.mark.asyncio(loop_scope="session")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 
 def refusals(world: World) -> dict[int, tuple[str, dict[str, str]]]:

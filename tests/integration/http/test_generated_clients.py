@@ -18,7 +18,7 @@ from tests.support.node import FOLDER, node_with
 from tests.support.proposal_requests import opened
 from tests.support.world import Who, World
 
-pytestmark = pytest.mark.asyncio(loop_scope="session")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 PROGRAMS = Path(__file__).with_name("clients")
 PYTHON_GENERATOR = "openapi-python-client==0.29.1"

@@ -10,7 +10,7 @@ from tests.integration.http.sockets import listening
 from tests.support.requests import READS, REQUESTS
 from tests.support.world import World
 
-pytestmark = pytest.mark.asyncio(loop_scope="session")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 OWN = ("date", "x-request-id", "transfer-encoding")
 """Headers that differ between two equal requests, or say how a body is sent."""

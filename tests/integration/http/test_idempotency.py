@@ -192,6 +192,7 @@ async def test_retry_gets_409_while_the_first_request_is_running(
     assert (await first).status_code == 201
 
 
+@pytest.mark.slow
 async def test_clients_that_disconnect_and_retry_create_one_draft_each(
     world: World, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -246,6 +247,7 @@ async def test_clients_that_disconnect_and_retry_create_one_draft_each(
     assert "ClientDisconnect" not in caplog.text, "a disconnected client was logged as an error"
 
 
+@pytest.mark.slow
 async def test_retry_after_a_crash_between_commit_and_response_gets_the_stored_response(
     postgres: TestPostgres, tmp_path: Path
 ) -> None:

@@ -24,7 +24,7 @@ from tests.support.requests import REQUESTS
 from tests.support.tools import ToolMissing, find_tool
 from tests.support.world import Who, World
 
-pytestmark = pytest.mark.asyncio(loop_scope="session")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 FOLDER = ROOT / "deploy" / "monitoring"
 METRIC = re.compile(r"\b[a-z]+(?:_[a-z]+)+\b(?![\"=(])")

@@ -22,7 +22,7 @@ from tests.support.gateway import running_gateway
 from tests.support.suite import SUITE
 from tests.support.world import Who, World
 
-pytestmark = pytest.mark.asyncio(loop_scope="session")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 PUBLIC = SUITE.public_url
 LINKS = re.compile(rf"""(?:href|src|action)="([^"#]+)|({re.escape(PUBLIC)}/[^\s"'<>(),]*)""")

@@ -18,7 +18,8 @@ from tests.support.postgres import TestPostgres
 from tests.support.requests import REQUESTS, Operation
 from tests.support.world import Request, Who, World, peopled_world
 
-EXAMPLES = 100
+pytestmark = pytest.mark.slow
+
 CALLERS = [Who.PUBLIC, Who.REGISTRAR, Who.SECRETARY, Who.FULL]
 LEFT_OUT = {
     "positive_data_acceptance": "a request that fits the schema may still break a rule",
@@ -32,6 +33,8 @@ LEFT_OUT = {
 LEFT_OUT_OF = {
     "import_members": {"negative_data_rejection": "any text is valid CSV according to the schema"}
 }
+UNIX_TIME = re.compile(r"[-+]?[\d.]+(e[-+]?\d+)?")
+"""``changed_since`` also accepts a Unix time, which its schema does not say. That is released, so it must keep working."""
 
 
 class Running:
@@ -67,9 +70,11 @@ def running(postgres: TestPostgres) -> Iterator[Running]:
         runner.run(opened.__aexit__(None, None, None))
 
 
-@pytest.mark.soak
 @pytest.mark.parametrize("operation", REQUESTS, ids=".".join)
-def test_any_request_gets_a_documented_response(running: Running, operation: Operation) -> None:
+@pytest.mark.parametrize("examples", [2, pytest.param(100, marks=pytest.mark.soak)])
+def test_any_request_gets_a_documented_response(
+    running: Running, operation: Operation, examples: int
+) -> None:
     """Sends valid and invalid requests, to an existing resource and to a missing one."""
     service, name = operation
     described = running.documents[service].find_operation_by_id(operation_id_of(service, name))
@@ -81,7 +86,7 @@ def test_any_request_gets_a_documented_response(running: Running, operation: Ope
 
         @seed(30)
         @settings(
-            max_examples=EXAMPLES,
+            max_examples=examples,
             database=None,
             deadline=None,
             phases=[Phase.generate],
@@ -91,7 +96,7 @@ def test_any_request_gets_a_documented_response(running: Running, operation: Ope
         def check_response(case: Case[Any], who: Who) -> None:
             answer = running.send(case, who, good.own)
             if answer.status_code != httpx.codes.REQUEST_ENTITY_TOO_LARGE:  # it was not read
-                case.validate_response(answer, excluded_checks=left_out(name))
+                case.validate_response(answer, excluded_checks=left_out(name, answer.request.url))
 
         try:
             check_response()
@@ -110,8 +115,10 @@ def parameters(template: str, path: str) -> dict[str, str]:
     return matched.groupdict()
 
 
-def left_out(operation: str) -> list[Any]:
-    """The built-in checks that do not apply to an operation."""
+def left_out(operation: str, url: httpx.URL) -> list[Any]:
+    """The built-in checks that do not apply to a request for an operation."""
     load_all_checks()
     names = {*LEFT_OUT, *LEFT_OUT_OF.get(operation, {})}
+    if any(UNIX_TIME.fullmatch(value) for value in url.params.get_list("changed_since")):
+        names.add("negative_data_rejection")
     return [check for check in CHECKS.get_all() if check.__name__ in names]

@@ -12,7 +12,7 @@ from tests.released.surface import RELEASES
 from tests.support.requests import REQUESTS, Operation
 from tests.support.world import Who, World
 
-pytestmark = pytest.mark.asyncio(loop_scope="session")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 ALWAYS_WHOLE = {
     "list_application_documents",

@@ -8,11 +8,12 @@ from starlette.responses import Response
 from starlette.types import Receive, Scope, Send
 
 from tests.integration.http.sockets import Listening, as_bytes, listening, read_answer
+from tests.support.documented import document_of
 from tests.support.gateway import running_gateway
 from tests.support.real_log import log_to_stderr
 from tests.support.world import Who, World
 
-pytestmark = pytest.mark.asyncio(loop_scope="session")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 JAVA = {
     "Connection": "Upgrade, HTTP2-Settings",
@@ -70,7 +71,7 @@ async def test_every_route_gets_the_body_that_javas_client_sends(world: World) -
     }
     async with listening(world.host) as server:
         for app in world.apps.values():
-            for path, calls in app.openapi()["paths"].items():
+            for path, calls in document_of(app)["paths"].items():
                 for method, call in calls.items():
                     if "application/json" not in call.get("requestBody", {}).get("content", {}):
                         continue

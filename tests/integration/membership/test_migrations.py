@@ -5,6 +5,7 @@ import json
 import sys
 from pathlib import Path
 
+import pytest
 from sqlalchemy import text
 from sqlalchemy.ext.asyncio import create_async_engine
 
@@ -51,6 +52,7 @@ async def start_upgrade(url: str, service: Service) -> asyncio.subprocess.Proces
     )
 
 
+@pytest.mark.slow
 async def test_concurrent_upgrades_run_one_after_the_other(
     postgres: TestPostgres, service: Service
 ) -> None:

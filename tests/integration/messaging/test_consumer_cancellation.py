@@ -10,7 +10,7 @@ from shared.messaging.rabbit import RabbitBus
 from tests.support.broker import RabbitNode
 from tests.support.topology import fresh_topology
 
-pytestmark = pytest.mark.rabbit
+pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 
 AT_ONCE, ROUNDS = 10, 12
 LONGEST_SECONDS = 0.35  # until the consumer is connected

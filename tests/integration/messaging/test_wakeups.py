@@ -16,6 +16,8 @@ from shared.db.work import Database
 from tests.support.keeping import keeping
 from tests.support.postgres import ZONE, TestPostgres, read_value
 
+pytestmark = pytest.mark.slow
+
 LISTENERS = (
     "FROM pg_stat_activity WHERE datname = current_database()"
     " AND (query LIKE 'LISTEN%' OR query = 'SELECT')"

@@ -21,6 +21,8 @@ from tests.support.register import MadeUpRegister
 from tests.support.suite import ISSUER, RunningApp, running
 from tests.support.topology import fresh_topology
 
+pytestmark = pytest.mark.slow
+
 EVENTS = 500
 ADVANCE = "INSERT INTO test_clock (advance) VALUES (:by)"
 

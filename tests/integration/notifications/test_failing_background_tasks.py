@@ -24,6 +24,8 @@ from tests.support.postgres import ZONE, TestPostgres, read_value
 from tests.support.suite import RunningApp, running
 from tests.support.topology import fresh_topology
 
+pytestmark = pytest.mark.slow
+
 WORKER = ALL_PARTS - {Part.API}
 END_ALL = "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE datname = :name"
 

@@ -21,6 +21,8 @@ from tests.support.eventually import eventually
 from tests.support.suite import ISSUER
 from tests.support.topologies import ServiceProcess, served_keys
 
+pytestmark = pytest.mark.slow
+
 NOWHERE = "http://127.0.0.1:9/"
 SLOW_SECONDS = 6
 """Longer than uvicorn waits for a worker by default."""

@@ -60,6 +60,7 @@ async def test_from_an_accession_to_an_acknowledgement(all_parts: Running) -> No
     assert (listed["addressed"], listed["acknowledged"], listed["outstanding"]) == (1, 1, 0)
 
 
+@pytest.mark.slow
 async def test_circular_is_issued_on_time_by_another_process(service: Service) -> None:
     """One process answers requests, another runs the timers. They share only the database."""
     background = ALL_PARTS - {Part.API}

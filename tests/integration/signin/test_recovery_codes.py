@@ -23,6 +23,8 @@ from tests.integration.signin.test_second_factor import (
 from tests.integration.signin.test_sign_in_by_mail import LI, mail
 from tests.support.mailbox import mailbox
 
+pytestmark = pytest.mark.slow
+
 PAGE = "/issuer/en/codes"
 ENTRY = {
     "id": "ofc_1",

@@ -21,6 +21,8 @@ from tests.integration.signin.test_sign_in_by_mail import LI, NO_API, SUITE, URL
 from tests.support.mailbox import Mailbox, mailbox
 from tests.support.other_page import CHALLENGE, VERIFIER
 
+pytestmark = pytest.mark.slow
+
 SIGN_IN = f"/issuer/authorize?redirect_uri={URL}/signed-in&code_challenge={CHALLENGE}&code_challenge_method=S256"
 WITH_NUMBERS = SUITE.model_copy(update={"second_factor": True})
 WRONG = "12345"

@@ -12,6 +12,8 @@ from tests.support.containers import Machine
 from tests.support.containers.compose_file import Refused, interpolated, settings_in
 from tests.support.eventually import eventually
 
+pytestmark = pytest.mark.slow
+
 FILE = """\
 x-container: &container
   image: nginx:1

@@ -4,10 +4,14 @@ import asyncio
 from dataclasses import replace
 from pathlib import Path
 
+import pytest
+
 from services.notifications.service import notifications
 from shared.db.migrations import upgrade
 from tests.support.migrations import next_revision, steps
 from tests.support.postgres import TestPostgres
+
+pytestmark = pytest.mark.slow
 
 
 def test_first_revision_creates_the_declared_tables(tmp_path: Path, postgres: TestPostgres) -> None:

@@ -8,7 +8,10 @@ from pathlib import Path
 import pytest
 
 from tests.architecture.source_code import ROOT, sources
+from tests.support.broker import NOT_INSTALLED
 from tests.support.run import workers_for
+
+pytestmark = pytest.mark.slow
 
 GIB = 1024**3
 TESTS = """
@@ -20,6 +23,35 @@ def test_other(): pytest.skip("needs Chromium")
 def test_marked(): pass
 def test_wrong(): assert 1 == 2
 """
+WITHOUT_RABBITMQ = """
+import pytest
+from tests.support import run
+run.is_installed = lambda: False  # as on a machine without it
+@pytest.mark.rabbit
+@pytest.mark.parametrize("number", [1, 2])
+def test_bus(number): assert False
+def test_other(): pass
+"""
+
+
+def run_pytest(folder: Path, environment: dict[str, str]) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(
+        [
+            sys.executable,
+            "-m",
+            "pytest",
+            "--quiet",
+            "-p",
+            "tests.support.run",
+            "-o",
+            "markers=rabbit",
+        ],
+        cwd=folder,
+        env={"PYTHONPATH": str(ROOT), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1", **environment},
+        capture_output=True,
+        text=True,
+        check=False,
+    )
 
 
 @pytest.mark.parametrize(
@@ -44,16 +76,22 @@ def test_only_listed_skips_pass_in_ci_and_a_failure_is_named_at_once(
     tmp_path: Path, environment: dict[str, str], result: str
 ) -> None:
     (tmp_path / "test_some.py").write_text(TESTS)
-    done = subprocess.run(
-        [sys.executable, "-m", "pytest", "--quiet", "-p", "tests.support.run"],
-        cwd=tmp_path,
-        env={"PYTHONPATH": str(ROOT), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1", **environment},
-        capture_output=True,
-        text=True,
-        check=False,
-    )
+    done = run_pytest(tmp_path, environment)
     assert result in done.stdout.splitlines()[-1]
     assert done.stdout.index("FAILED test_some.py::test_wrong") < done.stdout.index("FAILURES")
+
+
+@pytest.mark.parametrize(
+    ("environment", "status", "result"),
+    [({}, 0, "1 passed, 2 skipped"), ({"CI": "true"}, 1, "1 passed, 2 errors")],
+)
+def test_a_missing_rabbitmq_is_one_line_but_fails_in_ci(
+    tmp_path: Path, environment: dict[str, str], status: int, result: str
+) -> None:
+    (tmp_path / "test_some.py").write_text(WITHOUT_RABBITMQ)
+    done = run_pytest(tmp_path, environment)
+    assert (done.returncode, result in done.stdout.splitlines()[-1]) == (status, True), done.stdout
+    assert environment or done.stdout.count(f"2 skipped: {NOT_INSTALLED}\n") == 1
 
 
 def test_no_path_leads_out_of_the_project() -> None:

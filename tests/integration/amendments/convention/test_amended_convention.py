@@ -22,7 +22,7 @@ from tests.support.postgres import ZONE, TestPostgres
 from tests.support.suite import code_of
 from tests.support.world import Who, World, peopled_world
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 Json = dict[str, Any]
 Read = Callable[..., Awaitable[str]]

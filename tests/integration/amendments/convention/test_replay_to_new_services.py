@@ -3,6 +3,7 @@
 import asyncio
 from dataclasses import replace
 
+import pytest
 from pydantic import SecretStr
 from sqlalchemy import text
 
@@ -22,6 +23,8 @@ from tests.support.convention import an_import
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres, create_tables
 from tests.support.suite import SUITE, running
+
+pytestmark = pytest.mark.slow
 
 ALONE = SUITE.model_copy(update={"services": frozenset({"amendments"})})
 

@@ -16,6 +16,8 @@ from tests.support.office import migrated
 from tests.support.postgres import TestPostgres
 from tests.support.suite import running
 
+pytestmark = pytest.mark.slow
+
 MEMBERS = 21
 FOR = {"art_1": 15, "art_2": 18, "art_3": 12}
 """How many units vote for each amendment: by two thirds, the first two are adopted."""

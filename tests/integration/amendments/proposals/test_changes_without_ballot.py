@@ -4,12 +4,15 @@ from datetime import date, timedelta
 from typing import Any
 
 import httpx
+import pytest
 
 from deploy import verify_entry
 from deploy.demo.caller import path_of
 from services.amendments.proposals.schemas.records import EntryRecordOut
 from tests.integration.amendments.office import Json, Office, a_draft
 from tests.support.convention import an_import
+
+pytestmark = pytest.mark.slow
 
 CONVENTION = "/v1/convention"
 

@@ -11,6 +11,8 @@ from tests.integration.amendments.office import Office
 from tests.support.suite import ISSUER
 from tests.unit.amendments.ballots import recounted
 
+pytestmark = pytest.mark.slow
+
 UNITS = 9
 EXPECTED = {"member": 200, "left": 404, "back": 403}
 

@@ -20,6 +20,8 @@ from tests.integration.amendments.office import Json, Office
 from tests.support.suite import ISSUER, RunningApp, code_of, running, token
 from tests.unit.amendments.ballots import recounted
 
+pytestmark = pytest.mark.slow
+
 CHOICES = ("for", "against", "abstain")
 
 

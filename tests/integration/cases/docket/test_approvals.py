@@ -2,11 +2,15 @@
 
 from typing import Any
 
+import pytest
+
 from services.cases.results.domain import NOT_AGREED
 from shared.kernel.actor import Role
 from tests.support.a_case import HEARD, SAID, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
+
+pytestmark = pytest.mark.slow
 
 HARSH, MILD = {"text": {"zh": "情节特别严重。"}}, {"text": {"zh": "已整改。", "en": "Mended."}}
 REASONS = {"text": {"zh": SAID["text"]}}

@@ -3,6 +3,8 @@
 from datetime import date, timedelta
 from typing import Any
 
+import pytest
+
 from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT
 from services.cases.docket.domain.document import MOST_BYTES
 from shared.kernel.actor import Role
@@ -10,6 +12,8 @@ from shared.kernel.ids import short_id
 from tests.support.a_case import FINDINGS, HEARD, LATEST, SAID, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
+
+pytestmark = pytest.mark.slow
 
 A, B = 0, 1
 LATER = "UPDATE test_clock SET advance = advance + interval '%d days'"

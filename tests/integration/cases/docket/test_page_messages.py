@@ -1,10 +1,14 @@
 """The pages of a matter say what is not watched, what is not possible yet, and what an act has done."""
 
+import pytest
+
 from shared.kernel.actor import Role
 from tests.integration.cases.docket.test_watched_days import A, B, day_in, dispute, said, settled
 from tests.support.a_case import FINDINGS, HEARD, SAID, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
+
+pytestmark = pytest.mark.slow
 
 
 def officer(number: int) -> tuple[str, Role]:

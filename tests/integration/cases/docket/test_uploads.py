@@ -17,6 +17,8 @@ from tests.support.postgres import ZONE
 from tests.support.suite import ISSUER
 from tests.support.topologies import ServiceProcess, served_keys
 
+pytestmark = pytest.mark.slow
+
 SIZE, UPLOADS, AT_ONCE = 20 * 1024**2, 8, 4
 MOST_GROWTH = 20 * 1024**2
 

@@ -6,6 +6,7 @@ from asyncio.subprocess import PIPE
 from collections.abc import Iterator
 from pathlib import Path
 
+import pytest
 from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey
 from pydantic import SecretStr
 from sqlalchemy import text
@@ -22,6 +23,8 @@ from shared.messaging.memory import MemoryBus
 from shared.service import Part
 from tests.support.oversight_requests import PATH
 from tests.support.suite import SUITE, RunningApp, running
+
+pytestmark = pytest.mark.slow
 
 NEWEST = max(installations().items())[1]
 PLANTED, CONTROL = "kanarienvogel", "nachtigall"

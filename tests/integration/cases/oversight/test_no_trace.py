@@ -12,6 +12,8 @@ from tests.support.oversight_requests import OVERSIGHT_REQUESTS, PATH
 from tests.support.postgres import TestPostgres
 from tests.support.world import Who, World, peopled_world
 
+pytestmark = pytest.mark.slow
+
 HEADERS = {"Idempotency-Key": "a-key", "X-Request-ID": "a-request", "Authorization": "Bearer none"}
 TABLES = text("SELECT tablename FROM pg_tables WHERE schemaname = 'public' ORDER BY tablename")
 

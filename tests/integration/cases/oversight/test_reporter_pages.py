@@ -3,6 +3,7 @@
 import re
 
 import httpx
+import pytest
 from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey
 from starlette.applications import Starlette
 
@@ -13,6 +14,8 @@ from tests.support.documented import document_of
 from tests.support.oversight_requests import PATH
 from tests.support.postgres import ZONE
 from tests.support.suite import RunningApp
+
+pytestmark = pytest.mark.slow
 
 
 async def test_a_reporter_reads_the_answers_of_the_authority(

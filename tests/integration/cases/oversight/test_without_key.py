@@ -24,6 +24,8 @@ from tests.support.oversight_requests import PATH
 from tests.support.reader import main_of
 from tests.support.suite import SUITE, RunningApp, code_of, running
 
+pytestmark = pytest.mark.slow
+
 URL = "https://gongyue.association.cn"
 FOLLOW_UP = "POST oversight-reports/follow-up"
 

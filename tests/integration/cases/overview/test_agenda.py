@@ -15,6 +15,8 @@ from shared.kernel.actor import Role
 from shared.kernel.terms import morning_of
 from tests.support.case_office import CaseOffice
 
+pytestmark = pytest.mark.slow
+
 A, B, C, D = range(4)
 HALF_AN_HOUR = timedelta(minutes=30)
 _TOLD = select(announcement_counts.c.aggregate_id).where(

@@ -6,6 +6,8 @@ from deploy.demo.association import finding
 from tests.support.a_case import Case
 from tests.support.case_office import CaseOffice
 
+pytestmark = pytest.mark.slow
+
 LONG = "经查，该单位未经许可使用其他单位的数据，违反第十三条。" * 20
 
 

@@ -6,11 +6,15 @@ The association has two measures. Where another one orders a correction, an audi
 from datetime import date, timedelta
 from typing import Any
 
+import pytest
+
 from deploy.demo.association import CONDUCT, finding
 from deploy.demo.caller import Caller
 from tests.integration.cases.overview.test_morning_reminders import told
 from tests.support.a_case import DECISION, FINDINGS, HEARD, LATEST, SAID, C, Case
 from tests.support.case_office import CaseOffice
+
+pytestmark = pytest.mark.slow
 
 RIVAL, OTHER = 0, 1
 TWO_CLAUSES = [{**CONDUCT, "provision": "art_9"}, CONDUCT]

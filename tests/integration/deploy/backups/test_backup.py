@@ -22,6 +22,8 @@ from tests.support.postgres import TestPostgres
 from tests.support.suite import running
 from tests.support.world import Who, World, fresh_services, running_world
 
+pytestmark = pytest.mark.slow
+
 LOST = text("UPDATE outgoing_events SET published_at = coalesce(published_at, now())")
 """The broker has the events, and loses them before they are consumed."""
 

@@ -20,6 +20,8 @@ from tests.integration.deploy.backups.test_restore import COUNT, NAMES, restore,
 from tests.support.packing import packed_again
 from tests.support.postgres import TestPostgres
 
+pytestmark = pytest.mark.slow
+
 SETTINGS = ("CASES_AUTHORITY_KEY", "CASES_RECEIPT_KEY", "NOTIFICATIONS_WEBHOOK_KEYS")
 EXAMPLE = FILES[0]
 

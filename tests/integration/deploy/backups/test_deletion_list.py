@@ -31,6 +31,8 @@ from tests.integration.deploy.backups.test_restore import (
 )
 from tests.integration.deploy.docker.test_databases import execute
 
+pytestmark = pytest.mark.slow
+
 __all__ = ["empty", "full"]
 
 EMPTIED = "SELECT count(*) FROM particulars WHERE contact_email = ''"

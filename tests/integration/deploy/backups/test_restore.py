@@ -21,6 +21,8 @@ from tests.integration.deploy.docker.test_databases import check_protection, exe
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres, connected
 
+pytestmark = pytest.mark.slow
+
 FILE = FILES[0]
 NAMES = ("membership", "cases", "amendments", "notifications")
 COUNT = (

@@ -26,7 +26,7 @@ from tests.support.suite import RunningApp, running
 from tests.support.topologies import SERVICES
 from tests.support.topology import fresh_topology
 
-pytestmark = pytest.mark.rabbit
+pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 
 RIGHTS = "/api/topic-permissions/%2F/notifications"
 NOWHERE = f"http://127.0.0.1:{free_port()}/keys"

@@ -36,7 +36,7 @@ COPY, FILL, START, CHECK = re.findall(r"```sh\n(.*?)```", MANUAL, re.DOTALL)[0].
 (SAVE_KEYS,) = re.findall(r"^.* issuer tar --create .*$", MANUAL, re.MULTILINE)
 (RESTORE,) = re.findall(r"```sh\n([^`]* gongyue restore [^`]*)```", MANUAL)
 
-pytestmark = pytest.mark.timeout(900)
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
 """The first test starts everything: 14 containers, on a machine that may be busy."""
 
 

@@ -23,6 +23,8 @@ from shared.http.server.health import newest_revision
 from shared.service import Service
 from tests.support.postgres import ZONE, TestPostgres, connected
 
+pytestmark = pytest.mark.slow
+
 BROKEN = """
 from alembic import op
 revision, down_revision = "9999", "{before}"

@@ -28,7 +28,7 @@ NOTIFICATIONS_MAIL_FROM=office@association.cn
 CASES_AUTHORITY_KEY=5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f
 """
 
-pytestmark = pytest.mark.timeout(900)
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
 """It starts everything: 14 containers, on a machine that may be busy."""
 
 Run = Callable[[str], CompletedProcess[str]]

@@ -14,7 +14,7 @@ from tests.support.gateway import running_gateway
 from tests.support.requests import READS, REQUESTS
 from tests.support.world import Request, Who, World
 
-pytestmark = pytest.mark.asyncio(loop_scope="session")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 
 class Counted:

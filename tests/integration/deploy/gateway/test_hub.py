@@ -13,6 +13,8 @@ from deploy.declared import services
 from deploy.gateway.hub import create_hub
 from deploy.gateway.upstreams import ROLES, address, upstreams
 
+pytestmark = pytest.mark.slow
+
 PROVIDER = "provider.example"
 DECLARED = [
     replace(

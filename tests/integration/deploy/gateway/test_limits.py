@@ -12,7 +12,7 @@ from starlette.routing import Route
 
 from tests.integration.deploy.gateway.test_cache import gateway, one_request_per_second
 
-pytestmark = pytest.mark.asyncio(loop_scope="session")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 
 async def answer(request: Request) -> Response:

@@ -9,7 +9,7 @@ from starlette.routing import Route
 from services.portal.sign_in import PIECE, TOKEN_COOKIES
 from tests.integration.deploy.gateway.test_cache import gateway
 
-pytestmark = pytest.mark.asyncio(loop_scope="session")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 
 async def signed_in(request: Request) -> Response:

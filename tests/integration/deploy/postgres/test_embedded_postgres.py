@@ -18,6 +18,8 @@ from deploy.postgres.binaries import installations
 from deploy.postgres.data_folder import PostgresUnavailable
 from deploy.postgres.server import EmbeddedPostgres
 
+pytestmark = pytest.mark.slow
+
 OTHER_PROCESS = """
 import sys
 from pathlib import Path

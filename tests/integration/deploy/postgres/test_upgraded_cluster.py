@@ -21,6 +21,8 @@ from deploy.postgres.server import EmbeddedPostgres
 from deploy.trial.suite import prepare, serving
 from tests.support.eventually import eventually
 
+pytestmark = pytest.mark.slow
+
 OLD, NEW = min(installations()), max(installations())
 APPLICATION = {
     "identifier": "91110108QTY458N227",

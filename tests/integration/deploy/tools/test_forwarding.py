@@ -14,6 +14,8 @@ from deploy.cli import app
 from deploy.tools.forwarding import Interruption, token_from
 from tests.support.receiving import Received, Reply, receiving
 
+pytestmark = pytest.mark.slow
+
 KEY, SECRET = bytes(24), "whsec_" + "A" * 32
 NEW_TOKEN = shlex.join([sys.executable, "-c", "import secrets; print(secrets.token_hex())"])
 COMMAND = ("webhooks", "listen", "--secret", SECRET, "--token-command", NEW_TOKEN)

@@ -22,6 +22,8 @@ from shared.settings import OWN_ISSUER
 from tests.support.ports import free_port
 from tests.support.postgres import connected
 
+pytestmark = pytest.mark.slow
+
 PATIENCE_SECONDS = 60
 GONGYUE = ("-m", "deploy.cli")
 GONGYUE_UNTIL_TOLD = """

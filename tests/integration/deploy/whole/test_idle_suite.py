@@ -2,6 +2,7 @@
 
 import asyncio
 
+import pytest
 from sqlalchemy import text
 
 from deploy.trial.suite import SERVICES
@@ -9,6 +10,8 @@ from shared.db.work import Database
 from tests.support.eventually import eventually
 from tests.support.postgres import ZONE, TestPostgres, read_value
 from tests.support.topologies import embedded
+
+pytestmark = pytest.mark.slow
 
 SECONDS = 4
 TRANSACTIONS = text(

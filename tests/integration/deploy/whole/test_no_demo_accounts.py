@@ -19,6 +19,8 @@ from tests.support.eventually import eventually
 from tests.support.mailbox import mailbox
 from tests.support.postgres import TestPostgres
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.timeout(300)
 async def test_a_list_without_addresses_invents_no_representatives(

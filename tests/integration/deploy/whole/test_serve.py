@@ -18,7 +18,7 @@ from tests.support.postgres import connected
 from tests.support.small_server import OFFICER, PUBLIC_URL, SmallServer, small_server
 from tests.support.visitors import Browser, Codes
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 FORM = f"/issuer/authorize?redirect_uri={PUBLIC_URL}/signed-in&code_challenge=x&code_challenge_method=S256"
 MEMBERS = 30

@@ -2,6 +2,8 @@
 
 from typing import Any
 
+import pytest
+
 from deploy.demo.caller import if_match, path_of
 from shared.contracts.amendments import ConventionFounded, InitiatingUnit
 from shared.contracts.membership import (
@@ -16,6 +18,8 @@ from tests.integration.membership.imports.test_imports import a_list
 from tests.integration.membership.office import DAY, Office, deciders, facts, particulars_of
 from tests.integration.membership.test_event_handlers import one_registrar_decides
 from tests.support.suite import ISSUER
+
+pytestmark = pytest.mark.slow
 
 
 async def test_returning_unit_gets_a_new_period_on_its_old_record(office: Office) -> None:

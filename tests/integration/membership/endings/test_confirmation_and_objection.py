@@ -8,6 +8,8 @@ from tests.integration.membership.mandates.test_claim_codes import second_regist
 from tests.integration.membership.office import DAY, Json, Office, Unit
 from tests.integration.membership.test_event_handlers import one_registrar_decides
 
+pytestmark = pytest.mark.slow
+
 STILL_HERE = {"reasons": "我单位仍在经营。"}
 
 

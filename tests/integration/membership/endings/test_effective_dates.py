@@ -2,6 +2,8 @@
 
 from datetime import date, timedelta
 
+import pytest
+
 from shared.kernel.terms import end_of, next_working_day
 from tests.integration.membership.endings.test_confirmation_and_objection import (
     STILL_HERE,
@@ -12,6 +14,8 @@ from tests.integration.membership.mandates.test_claim_codes import second_regist
 from tests.integration.membership.office import DAY, Office
 from tests.integration.membership.test_event_handlers import in_force
 from tests.support.postgres import ZONE
+
+pytestmark = pytest.mark.slow
 
 
 async def before_a_day_off(office: Office, days: int, **terms: int) -> date:

@@ -23,6 +23,8 @@ from tests.integration.membership.office import DAY, Json, Office, Unit, cancell
 from tests.integration.membership.test_event_handlers import one_registrar_decides
 from tests.support.postgres import ZONE, TestPostgres
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(autouse=True)
 async def house_rules(office: Office) -> None:

@@ -3,6 +3,7 @@
 import csv
 import io
 
+import pytest
 from openpyxl import Workbook
 
 from deploy.demo.caller import if_match
@@ -11,6 +12,8 @@ from shared.contracts.membership import MemberRecordChanged
 from tests.integration.membership.imports.test_imports import report
 from tests.integration.membership.office import Json, Office, Unit, particulars_of
 from tests.support.data import given
+
+pytestmark = pytest.mark.slow
 
 Rows = list[dict[str, str]]
 
@@ -133,6 +136,7 @@ async def test_a_workbook_can_name_members_by_their_identifier(office: Office) -
     assert row["problems"] == ["identifier: missing column"]
 
 
+@pytest.mark.slow
 async def test_the_register_is_read_back_as_it_was_given_out(office: Office) -> None:
     """1,200 units, as a workbook and as CSV. Nothing has changed, and no identifier became a number."""
     file = given("roll.csv")

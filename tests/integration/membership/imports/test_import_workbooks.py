@@ -15,6 +15,8 @@ from tests.support.data import given
 from tests.support.documented import document_of
 from tests.unit.membership.imports.workbook import SHEET, sheet_of, with_parts, workbook, xml_row
 
+pytestmark = pytest.mark.slow
+
 
 def as_workbook(text: str) -> bytes:
     """Convert CSV to a workbook of text cells. The row number of a record is the line on which it starts."""
@@ -52,6 +54,7 @@ async def test_messy_list_as_a_workbook_is_refused_for_the_same_lines(office: Of
     assert refused == lines
 
 
+@pytest.mark.slow
 async def test_workbook_of_1200_units_gives_the_same_register_as_its_csv(
     office: Office,
 ) -> None:

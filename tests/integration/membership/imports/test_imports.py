@@ -82,6 +82,7 @@ async def test_messy_list_without_its_bad_lines_is_accepted(office: Office) -> N
     assert {member["legal_name_zh"] for member in members} <= set(names)
 
 
+@pytest.mark.slow
 async def test_import_of_1200_units_fills_the_register(office: Office) -> None:
     """Each row takes one register version, and the hash chain is unbroken."""
     file = given("roll.csv")
@@ -179,6 +180,7 @@ async def test_dry_run_without_problems_does_not_change_the_register(office: Off
     assert (await office.public.get("/v1/register"))["register_version"] == 0
 
 
+@pytest.mark.slow
 async def test_import_shows_its_progress_and_starts_over_after_a_crash(
     office: Office,
 ) -> None:

@@ -1,5 +1,7 @@
 """Lists after the first: the yearly one that comes back, and that of another association."""
 
+import pytest
+
 from deploy.demo.caller import if_match
 from shared.contracts.membership import ListJoined
 from shared.kernel.actor import Role
@@ -12,6 +14,8 @@ from tests.integration.membership.imports.test_change_lists import (
 )
 from tests.integration.membership.imports.test_imports import a_list, report
 from tests.integration.membership.office import DAY, Office, Unit
+
+pytestmark = pytest.mark.slow
 
 NEWER = "the register may have a newer one"
 

@@ -4,6 +4,8 @@ import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager
 
+import pytest
+
 from deploy.demo.caller import if_match
 from services.membership.imports.usecases.imports import PIECE
 from shared.contracts.base import RegisterChange
@@ -14,6 +16,8 @@ from tests.integration.membership.imports.test_imports import a_list, report
 from tests.integration.membership.office import Json, Office, Unit
 from tests.support.eventually import eventually
 from tests.support.processes import kept
+
+pytestmark = pytest.mark.slow
 
 PIECES = 8
 

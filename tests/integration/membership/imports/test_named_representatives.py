@@ -17,6 +17,8 @@ from tests.integration.membership.office import DAY, Json, Office, Unit, facts
 from tests.integration.membership.test_event_handlers import one_registrar_decides
 from tests.support.suite import ISSUER
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 async def service(service: Service) -> Service:

@@ -18,6 +18,8 @@ from shared.contracts.membership import RepresentativeAppointed
 from tests.integration.membership.office import Office, Unit
 from tests.support.suite import SUITE, issuer
 
+pytestmark = pytest.mark.slow
+
 MAIL = NotificationsSettings(
     smtp_url=SecretStr("smtp://127.0.0.1:1"), mail_from="office@association.example"
 )

@@ -2,9 +2,13 @@
 
 from datetime import timedelta
 
+import pytest
+
 from shared.contracts.membership import MandateExpiring, MandateExpiryReported
 from shared.kernel.actor import Role
 from tests.integration.membership.office import DAY, Json, Office, Unit
+
+pytestmark = pytest.mark.slow
 
 
 async def appoint(

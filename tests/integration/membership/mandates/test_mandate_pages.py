@@ -3,9 +3,13 @@
 import re
 from typing import Any
 
+import pytest
+
 from deploy.demo.caller import path_of
 from services.portal.sign_in import MEMBER
 from tests.integration.membership.office import DAY, Office, Unit
+
+pytestmark = pytest.mark.slow
 
 MANDATE = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "li"}, "scopes": ["all"]}
 

@@ -22,6 +22,8 @@ from tests.support.gateway import running_gateway
 from tests.support.mailbox import Mailbox, mailbox
 from tests.support.suite import SUITE, issuer
 
+pytestmark = pytest.mark.slow
+
 SECRETARY = "secretary@association.example"
 FORM = (
     f"/issuer/authorize?redirect_uri={SUITE.public_url}/signed-in"

@@ -4,10 +4,13 @@ import re
 from collections.abc import AsyncIterator
 
 import httpx
+import pytest
 
 from deploy.demo.caller import path_of
 from tests.integration.membership.office import DAY, Office, Unit
 from tests.support.documented import document_of
+
+pytestmark = pytest.mark.slow
 
 REASONS = re.compile(
     r"withdr[ae]w|withdrawal|cancel|merg|dissol|annul|reinstat|readmi|moot|expel|\bcas_",

@@ -6,6 +6,7 @@ from collections.abc import Awaitable, Callable, Coroutine, Sequence
 from datetime import timedelta
 from typing import Any, ClassVar, TypeVar
 
+import pytest
 from hypothesis import settings
 from hypothesis import strategies as st
 from hypothesis.stateful import (
@@ -52,6 +53,8 @@ from tests.integration.membership.office import Unit, particulars_of
 from tests.integration.membership.test_event_handlers import one_is_enough
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.suite import ISSUER
+
+pytestmark = pytest.mark.slow
 
 T = TypeVar("T")
 

@@ -15,6 +15,8 @@ from shared.kernel.actor import Role
 from tests.integration.membership.office import DAY, Office, particulars_of
 from tests.support.register_rules import Said, UnitRules, on, renamings
 
+pytestmark = pytest.mark.slow
+
 UNITS, STEPS = 30, 60
 OBJECTION_DAYS = 11  # ten whole days lie between the entry and its effect
 

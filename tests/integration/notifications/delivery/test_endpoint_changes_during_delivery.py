@@ -22,6 +22,8 @@ from tests.integration.notifications.endpoints.test_secrets import opens, rotate
 from tests.support.eventually import eventually
 from tests.support.receiving import Received, Reply, confirming, receiving
 
+pytestmark = pytest.mark.slow
+
 CIRCULARS = 8
 ANSWERS_AFTER = 0.4
 """Seconds. A deliverer rereads an endpoint's settings sooner, so at most one request after a change uses the old ones."""

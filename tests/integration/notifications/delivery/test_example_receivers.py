@@ -17,6 +17,8 @@ from tests.support.eventually import eventually
 from tests.support.node import FOLDER, node_with
 from tests.support.ports import free_port
 
+pytestmark = pytest.mark.slow
+
 SOURCES = Path(site.__file__).parent / "pages"
 
 

@@ -7,6 +7,8 @@ from tests.integration.notifications.delivery.owners import CIRCULAR, answering,
 from tests.support.receiving import Reply, confirming
 from tests.support.suite import code_of
 
+pytestmark = pytest.mark.slow
+
 ENDED = "membership.member.ended.v1"
 
 

@@ -27,6 +27,8 @@ from tests.support.eventually import eventually
 from tests.support.mailbox import mailbox
 from tests.support.receiving import Received, Reply, receiving
 
+pytestmark = pytest.mark.slow
+
 LONGEST_RUN = timedelta(seconds=8)
 """Each run has one delivery, which is answered within a second. An older lease belongs to a killed process."""
 

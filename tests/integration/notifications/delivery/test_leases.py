@@ -21,6 +21,8 @@ from tests.integration.notifications.delivery.owners import CIRCULAR, owners_of,
 from tests.support.endpoints import end_leases
 from tests.support.wrong_clock import written_ahead
 
+pytestmark = pytest.mark.slow
+
 CIRCULARS = 6
 
 

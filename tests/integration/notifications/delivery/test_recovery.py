@@ -18,6 +18,8 @@ from tests.integration.notifications.delivery.owners import (
 from tests.support.eventually import eventually
 from tests.support.receiving import Reply
 
+pytestmark = pytest.mark.slow
+
 DISABLED = "notifications.endpoint.disabled.v1"
 FAILING_SINCE = """
 UPDATE webhook_queues SET failing_since = clock_timestamp() - CAST(:since AS interval) RETURNING endpoint_id

@@ -20,6 +20,8 @@ from tests.integration.notifications.delivery.owners import (
 )
 from tests.support.receiving import Received, Reply, confirming
 
+pytestmark = pytest.mark.slow
+
 HOUR = timedelta(hours=1)
 DUE = "SELECT due_at FROM webhook_queues"
 NOW = "SELECT clock_timestamp()"

@@ -11,6 +11,8 @@ from tests.integration.notifications.delivery.conftest import delivering, member
 from tests.support.eventually import eventually
 from tests.support.receiving import Received, Receiver, Reply, receiving
 
+pytestmark = pytest.mark.slow
+
 HANGS = Reply(after=None)
 LATE = Reply(after=14)
 BROKEN = Reply(500)

@@ -18,6 +18,8 @@ from tests.integration.notifications.delivery.owners import (
 from tests.support.receiving import Received, Reply, confirming
 from tests.support.suite import code_of
 
+pytestmark = pytest.mark.slow
+
 HOUR = timedelta(hours=1)
 CHANGED = "membership.member.particulars_changed.v1"
 CHECKED = "SELECT count(*) FROM webhook_messages WHERE type LIKE '%verification%'"

@@ -22,6 +22,8 @@ from tests.support.eventually import eventually
 from tests.support.receiving import Received, Reply
 from tests.support.suite import code_of
 
+pytestmark = pytest.mark.slow
+
 ROTATIONS = 5
 DELIVERIES_A_MINUTE = 500
 BETWEEN_ROTATIONS = 8
@@ -97,6 +99,7 @@ async def test_after_a_rotation_both_secrets_verify_each_webhook(office: Office)
             assert len(request.headers["webhook-signature"].split(" ")) == 1
 
 
+@pytest.mark.slow
 async def test_rotations_during_deliveries_leave_no_webhook_unverifiable(office: Office) -> None:
     """A receiver may switch to a new secret as late as the next rotation."""
     unit = await office.member()

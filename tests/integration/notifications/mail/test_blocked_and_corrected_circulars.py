@@ -21,6 +21,8 @@ from tests.support.parts import hear
 from tests.support.register import SECTORS
 from tests.support.suite import ISSUER, SUITE
 
+pytestmark = pytest.mark.slow
+
 WRONG = "The day was wrong."
 
 

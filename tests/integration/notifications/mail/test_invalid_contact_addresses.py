@@ -3,6 +3,7 @@
 from datetime import timedelta
 from typing import Any
 
+import pytest
 from sqlalchemy import Interval, bindparam, text
 
 from services.notifications.delivery.usecases.endpoints import enable_address
@@ -19,6 +20,8 @@ from tests.integration.notifications.mail.test_contact_emails import (
     mail_refused,
     mailing,
 )
+
+pytestmark = pytest.mark.slow
 
 NOT_FOUND = "550 Mailbox not found or access denied"
 """What qq.com says."""

@@ -31,6 +31,8 @@ from tests.support.mailbox import Mailbox, mailbox
 from tests.support.parts import hear
 from tests.support.suite import ISSUER, SUITE
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 async def box() -> AsyncIterator[Mailbox]:

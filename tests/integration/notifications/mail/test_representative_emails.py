@@ -40,6 +40,8 @@ from tests.support.mailbox import Mailbox, mailbox
 from tests.support.parts import hear
 from tests.support.suite import SUITE
 
+pytestmark = pytest.mark.slow
+
 SCOPES = {
     "boss": [Scope.ALL],
     "lawyer": [Scope.CASES],

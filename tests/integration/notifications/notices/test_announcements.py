@@ -182,6 +182,7 @@ async def test_a_reminder_split_over_several_events_reaches_each_unit_once(
         assert await kinds_in(office, unit) == [ProposalReminderDue.type]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("type_", ANNOUNCED, ids=lambda type_: type_.type)
 async def test_each_event_creates_one_notice_also_if_it_says_the_same_as_another(
     office: Office, publisher: Amendments, type_: type[Event]

@@ -1,5 +1,7 @@
 """A notice replaces earlier ones on its topic, but hides and delays no alarm."""
 
+import pytest
+
 from shared.contracts.amendments import AmendmentsActAdvanced
 from shared.contracts.membership import LegalRepresentativeActed, MemberRecordChanged
 from shared.db.wakeups import Topic
@@ -13,6 +15,8 @@ from tests.integration.notifications.mail.test_representative_emails import (
     unit,
 )
 from tests.support.announcements import announced
+
+pytestmark = pytest.mark.slow
 
 __all__ = ["box", "service", "unit"]
 

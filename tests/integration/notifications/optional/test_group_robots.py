@@ -40,6 +40,8 @@ from tests.support.receiving import receiving
 from tests.support.suite import SUITE, code_of, token
 from tests.support.tunnels import proxy
 
+pytestmark = pytest.mark.slow
+
 __all__ = ["service"]
 
 

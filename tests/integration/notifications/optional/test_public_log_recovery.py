@@ -6,6 +6,8 @@ import hashlib
 import random
 from pathlib import Path
 
+import pytest
+
 from deploy.backups.archive import backup, restore
 from services.notifications.notices.domain.log_entry import hidden
 from shared.service import Service
@@ -14,6 +16,8 @@ from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
 from tests.support.public_log import SEED, office_with_log, publish, stranger
 from tests.support.topologies import ServiceProcess
+
+pytestmark = pytest.mark.slow
 
 OTHER_SEED = bytes(range(1, 33))
 NO_BROKER = "amqp://localhost"

@@ -20,6 +20,8 @@ from tests.integration.notifications.delivery.outbound.targets import (
 )
 from tests.support.hostile_receivers import SCRIPTS, Zoo, running_receivers
 
+pytestmark = pytest.mark.slow
+
 SECONDS = 0.5
 """The deadline of attempts that must time out."""
 

@@ -17,6 +17,8 @@ from tests.integration.notifications.delivery.outbound.targets import LOOPBACK, 
 from tests.support.certificates import Authority, authority
 from tests.support.hostile_receivers import Zoo, running_receivers
 
+pytestmark = pytest.mark.slow
+
 HOST = "hooks.example.com"
 DEADLINE_SECONDS = 4.0
 LATE_SECONDS = 0.5

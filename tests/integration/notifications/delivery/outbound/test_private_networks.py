@@ -97,6 +97,7 @@ async def test_no_url_of_the_corpus_reaches_this_machine(rules: TargetRules, dia
     assert dials.addresses == []
 
 
+@pytest.mark.slow
 async def test_without_the_address_check_the_corpus_reaches_this_machine(dials: Dials) -> None:
     sender = Sender(Resolver(lookup=ALL_LOOPBACK, allowed=EVERYTHING), deadline_seconds=2)
     async with running_receivers() as zoo:
