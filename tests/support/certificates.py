@@ -29,7 +29,9 @@ class Authority:
 
     def trusting(self) -> ssl.SSLContext:
         """The context of a client that trusts only this authority."""
-        return ssl.create_default_context(cadata=pem(self.certificate))
+        context = ssl.create_default_context(cadata=pem(self.certificate))
+        context.minimum_version = ssl.TLSVersion.TLSv1_2  # Debian's Python leaves it unset
+        return context
 
     def serving(
         self, host: str, *, expired: bool = False, self_signed: bool = False
