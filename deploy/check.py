@@ -32,7 +32,10 @@ LATE_SECONDS = 600
 CLOCK_SECONDS = 60
 
 _HAS_TABLES = text("SELECT to_regclass('alembic_version') IS NOT NULL")
-_IS_RUNNING = text("SELECT EXISTS (SELECT FROM pg_stat_activity WHERE application_name = :name)")
+_IS_RUNNING = text(
+    "SELECT EXISTS (SELECT FROM pg_stat_activity"
+    " WHERE application_name = :name AND datname = current_database())"
+)
 
 Check = Callable[[], Awaitable[str]]
 

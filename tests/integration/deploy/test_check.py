@@ -20,7 +20,7 @@ from shared.db.work import Database
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
 from shared.messaging.rabbit import queue_name
-from shared.service import Part
+from shared.service import Part, application_of
 from tests.support.broker import RabbitNode
 from tests.support.endpoints import many_endpoints
 from tests.support.events import an_event
@@ -69,6 +69,18 @@ async def test_a_complete_deployment_passes(deployment: Mailbox) -> None:
     assert result.output.count("✓") == 10
     assert result.exit_code == 0
     assert deployment.received == []
+
+
+async def test_another_installation_on_the_same_server_does_not_count_as_running(
+    deployment: Mailbox, postgres: TestPostgres
+) -> None:
+    other = Database(
+        await asyncio.to_thread(postgres.floor), zone=ZONE, application=application_of("membership")
+    )
+    async with other.begin():
+        result = await check()
+    await other.close()
+    assert result.exit_code == 0, result.output
 
 
 async def test_parts_that_should_have_acted_long_ago_are_named_while_their_service_runs(
