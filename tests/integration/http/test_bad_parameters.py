@@ -12,7 +12,7 @@ from shared.http.problems import MEDIA_TYPE
 from tests.integration.http.canary import CANARY, assert_problem
 from tests.support.world import Who, World
 
-pytestmark = pytest.mark.asyncio(loop_scope="session")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 UNUSED_ID = "0" * 32
 

@@ -32,6 +32,8 @@ from tests.support.parts import hear
 from tests.support.register import SECTORS, MadeUpRegister, tampered
 from tests.support.suite import ISSUER
 
+pytestmark = pytest.mark.slow
+
 START = datetime(2026, 3, 10, 4, 0, tzinfo=UTC)
 MEMBERS, CHANGES = 5, 30
 HISTORY = (roster_periods, roster_particulars, roster_mandates)

@@ -20,6 +20,8 @@ from tests.integration.signin.test_sign_in_by_mail import LI, NO_API, SUITE, URL
 from tests.support.mailbox import Mailbox, mailbox
 from tests.support.other_page import PORTAL, authorize, claims_in, for_code, for_renewal
 
+pytestmark = pytest.mark.slow
+
 ZHAO = "system-admin@unit.example"
 """It begins like the name of a system."""
 

@@ -2,10 +2,14 @@
 
 from datetime import datetime, timedelta
 
+import pytest
+
 from tests.integration.amendments.convention.test_texts import CONVENTION, IMPORTS
 from tests.integration.amendments.office import Office, a_draft
 from tests.support.suite import code_of
 from tests.unit.amendments.text_import.test_published_pages import CHINESE, ENGLISH
+
+pytestmark = pytest.mark.slow
 
 TEXT = """货运行业自律公约
 第一节 货运单位应当按时交货。

@@ -3,6 +3,8 @@
 from datetime import date, timedelta
 from typing import Any
 
+import pytest
+
 from deploy.demo.association import NO_CONFLICT, TEXT
 from deploy.demo.caller import Caller
 from services.cases.docket.domain.watched_days import Line
@@ -19,6 +21,8 @@ from tests.support.a_case import SAID, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 from tests.support.staff import enter_officer
+
+pytestmark = pytest.mark.slow
 
 A, B, C, D = range(4)
 

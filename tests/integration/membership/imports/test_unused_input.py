@@ -8,6 +8,8 @@ from tests.integration.membership.imports.test_change_lists import exported, row
 from tests.integration.membership.imports.test_imports import a_list, report
 from tests.integration.membership.office import Office
 
+pytestmark = pytest.mark.slow
+
 CORRECT = "a list cannot change this: correct the entry of the member"
 
 

@@ -5,6 +5,8 @@ import pytest
 from deploy.demo.caller import Caller, path_of
 from tests.integration.membership.office import DAY, Json, Office, Unit, facts
 
+pytestmark = pytest.mark.slow
+
 
 async def invite(office: Office, unit: Unit, by: Caller | None = None, **changes: object) -> Json:
     """Invite a representative as the unit's chair or as ``by``. Returns the invitation."""

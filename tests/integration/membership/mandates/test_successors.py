@@ -2,6 +2,8 @@
 
 import asyncio
 
+import pytest
+
 from deploy.demo.caller import if_match, path_of
 from shared.contracts.membership import ApplicationWaits
 from shared.db.migrations import downgrade, upgrade
@@ -9,6 +11,8 @@ from shared.service import Service
 from tests.integration.membership.imports.test_imports import a_list
 from tests.integration.membership.mandates.test_claim_codes import claim, codes
 from tests.integration.membership.office import DAY, Office, facts
+
+pytestmark = pytest.mark.slow
 
 SUCCESSOR = {"legal_representative": "王强", "subject": {"sub": "wang"}}
 CHANGED = ("claim_code_not_valid", "representative_changed")

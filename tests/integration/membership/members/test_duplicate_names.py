@@ -1,5 +1,7 @@
 """One company with two identifiers would have two votes. So a person confirms a name that another unit has."""
 
+import pytest
+
 from deploy.demo.caller import if_match
 from shared.contracts.membership import MemberChangeDeclared
 from shared.kernel.actor import Role
@@ -7,6 +9,8 @@ from tests.integration.membership.imports.test_change_lists import exported, row
 from tests.integration.membership.imports.test_imports import a_list, report
 from tests.integration.membership.members.test_particulars import change
 from tests.integration.membership.office import DAY, Office, facts, particulars_of
+
+pytestmark = pytest.mark.slow
 
 NAME, RESPELLED = "华云（北京）科技有限公司", "華雲(北京) 科技有限公司"
 CONFIRMED = {"name_confirmed": True}

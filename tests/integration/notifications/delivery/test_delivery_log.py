@@ -20,6 +20,8 @@ from tests.integration.notifications.delivery.owners import (
 from tests.support.receiving import Reply, confirming
 from tests.support.suite import code_of
 
+pytestmark = pytest.mark.slow
+
 SEAL = "UPDATE webhook_attempts SET excerpt = :sealed WHERE delivery_id = :id"
 
 

@@ -20,6 +20,8 @@ from tests.support.mailbox import Mailbox, mailbox
 from tests.support.parts import hear
 from tests.support.suite import SUITE
 
+pytestmark = pytest.mark.slow
+
 ADDRESS = "liaison@unit.example"
 
 
