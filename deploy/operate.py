@@ -66,6 +66,20 @@ def migrate(administrator: Administrator = None) -> None:
         console.print(f"[green]✓[/] {service.name}{found}", soft_wrap=True)
 
 
+@commands.command(hidden=True)
+def require_data() -> None:
+    """Fail if a database is empty or cannot be read. ``deploy/docker/upgrade`` calls this before it replaces anything."""
+    from deploy.declared import services
+    from deploy.docker.databases import why_empty
+    from shared.settings import ending_if_refused
+
+    with ending_if_refused():
+        declared = services()
+    reasons = {service.name: asyncio.run(why_empty(service)) for service in declared}
+    if any(reasons.values()):
+        sys.exit("\n".join(f"{name}: {reason}" for name, reason in reasons.items() if reason))
+
+
 @commands.command()
 def topology(
     management: Annotated[

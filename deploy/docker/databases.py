@@ -11,6 +11,8 @@ from functools import partial
 import asyncpg
 import sqlalchemy as sa
 from sqlalchemy import make_url, text
+from sqlalchemy.exc import DBAPIError
+from sqlalchemy.ext.asyncio import create_async_engine
 
 from shared.db.migrations import Step, upgrade
 from shared.service import Service
@@ -19,6 +21,7 @@ _OWNERS = text("""
     SELECT relname, pg_get_userbyid(relowner) FROM pg_class
     WHERE relnamespace = CAST('public' AS regnamespace) AND relkind = 'r' ORDER BY relname
 """)
+_HAS_MEMBERS = text("SELECT EXISTS (SELECT FROM members) OR EXISTS (SELECT FROM applications)")
 
 
 async def make_databases(administrator: str, services: Sequence[Service]) -> None:
@@ -56,6 +59,23 @@ def migrate(
         fill=fill,
         protect=partial(protect_history, service=service),
     )
+
+
+async def why_empty(service: Service) -> str | None:
+    """Why the database of ``service`` does not look like that of an association in use. None if it does."""
+    url = service.settings.database_url.get_secret_value()
+    try:
+        engine = create_async_engine(url, poolclass=sa.NullPool)
+        async with engine.connect() as connection:
+            tables = {name for name, _owner in await connection.execute(_OWNERS)}
+            if "alembic_version" not in tables:
+                return "the database has no tables"
+            if "members" in tables and not await connection.scalar(_HAS_MEMBERS):
+                return "the database has no members and no applications"
+    except (OSError, asyncpg.PostgresError, DBAPIError) as error:
+        reason = str(error).partition("\n")[0]
+        return f"the database cannot be read: {reason}"
+    return None
 
 
 def protect_history(connection: sa.Connection, service: Service) -> None:

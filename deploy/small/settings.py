@@ -20,6 +20,7 @@ SERVER = Path("/etc/gongyue/server")
 SERVICES = ("membership", "cases", "amendments", "notifications")
 DRAWN_KEYS = ("CASES_RECEIPT_KEY", "NOTIFICATIONS_WEBHOOK_KEYS", "NOTIFICATIONS_LOG_KEYS")
 OFFICERS = "GONGYUE_OFFICERS"
+SIGN_IN_ORIGINS = "GONGYUE_SIGN_IN_ORIGINS"
 
 _OURS = tuple(f"{name.upper()}_" for name in ("gongyue", *SERVICES))
 _OF_A_MACHINE = (
@@ -133,4 +134,8 @@ def taken_over(here: Mapping[str, str], saved: Mapping[str, str]) -> dict[str, s
         address, *named = entry.lower().split()
         roles[address] = list(dict.fromkeys([*roles.get(address, ()), *named]))
     officers = ", ".join(" ".join([address, *named]) for address, named in roles.items())
+    if (
+        "GONGYUE_ALLOWED_ORIGINS" in taken
+    ):  # these may sign people in because the setting was not set there
+        here = {name: value for name, value in here.items() if name != SIGN_IN_ORIGINS}
     return {**here, **taken, OFFICERS: officers}

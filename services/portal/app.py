@@ -41,7 +41,7 @@ from services.portal.officers import KnownOfficers
 from services.portal.pages import ALL_PAGES, MISSING, Page
 from services.portal.pending import read_at_stake, read_waiting
 from services.portal.reading import has_left, read, read_named, values_for
-from services.portal.redirects import address_of, in_both_languages, to_own_language
+from services.portal.redirects import address_of, in_both_languages, page_route, to_own_language
 from services.portal.schema import Calls, Schema
 from services.portal.sign_in import MANY, TRIED, SignIn, own_path
 from services.portal.template_cache import MemoryBytecodeCache
@@ -123,7 +123,7 @@ class Portal:
     def routes(self) -> list[BaseRoute]:
         """The pages in both languages, their style sheet, files, and the routes to sign in."""
         methods, pages = ["GET", "POST"], (*ALL_PAGES, *manual.FURTHER_PAGES)
-        inner = [Route(p.path, partial(self._serve, p), methods=methods) for p in pages]
+        inner = [page_route(p.path, partial(self._serve, p), methods) for p in pages]
         files = self._files.routes()
         return [
             Route("/", to_own_language),

@@ -93,7 +93,9 @@ def _event(due: Mapping[str, Any], today: datetime, words: Words) -> Event:
     last_day, about = date.fromisoformat(due["due_on"]), due["url"].rpartition("/")[2]
     then = words.then(due)
     event = Event()
-    which = f".{last_day}" if due["rule"] == "watched_day" else ""  # a matter can have several
+    which = (
+        f".{last_day}" if due["rule"] in ("watched_day", "erasure") else ""
+    )  # a matter can have several
     event.add("uid", f"{about}.{due['rule']}{which}@gongyue")
     event.add("dtstamp", today)
     event.add("dtstart", last_day)

@@ -110,8 +110,8 @@ def of_unit(agendas: Iterable[Item | None], unit: Item | None) -> Iterator[Duty]
 
 
 def _line_of(duty: Duty) -> object:
-    """A matter can have several lines that begin with a day."""
-    return duty.title if duty.what == "watched_day" else None
+    """A matter can have several lines that begin with a day, and several documents to erase."""
+    return duty.title if duty.what in ("watched_day", "erasure") else None
 
 
 def in_order(duties: Iterable[Duty]) -> list[Duty]:

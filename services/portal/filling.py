@@ -34,6 +34,8 @@ def begun_with(act: Act, found: Mapping[str, Any], asked: Mapping[str, str]) -> 
     result = _words_for_result(entries, found) if kind in ("publication", "addendum") else {}
     if "each" in asked and found.get("standing"):
         result = {**fields_of(found["standing"]), "measure": None, "outcome": "replaced"}
+    if erasure := _exhibit_of(act, found).get("erasure_request"):
+        result = {"reason": erasure["reason"]}
     return {"petitions": item.get("id"), **result, **asked}
 
 
@@ -77,10 +79,18 @@ def offers_to(unit: str | None, found: Mapping[str, Any]) -> list[Any]:
 
 def subject_of(act: Act, found: Mapping[str, Any]) -> Mapping[str, Any]:
     """The person or thing that ``act`` is about, if the page shows several."""
+    if exhibit := _exhibit_of(act, found):
+        return {"name": exhibit["title"]}
     listed = (one for part in found.values() if isinstance(part, dict) for one in _items(part))
     own = (found.get("item") or {}).get("id")
     others = (one for one in listed if one.get("id") != own)
     return next((one for one in others if one.get("id") in act.target.split("/")), {})
+
+
+def _exhibit_of(act: Act, found: Mapping[str, Any]) -> Mapping[str, Any]:
+    """The document of the docket that ``act`` erases. Empty for other actions."""
+    shown = (file for entry in _items(found.get("docket") or {}) for file in entry["documents"])
+    return next((file for file in shown if act.target == f"documents/{file['id']}/erasure"), {})
 
 
 def _items(part: Mapping[str, Any]) -> list[Any]:

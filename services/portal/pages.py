@@ -89,7 +89,9 @@ class Section:
             calls[name] = f"{self.who}: {self.path}/{{id}}/{part}{place}"
         if self.key:
             further = FURTHER.get(self.path, {})
-            acts = "workloads/" if "workload" in further else ""
+            acts = (
+                "workloads/" if "workload" in further else "documents/" if "docket" in calls else ""
+            )
             yield Page(f"/{self.path}/{{id}}", "item", {**calls, **further}, acts, self)
 
 

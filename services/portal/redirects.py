@@ -3,7 +3,7 @@
 The redirects name only the path. Starlette's own ones name the host in the request, which behind a gateway is a container.
 """
 
-from collections.abc import Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from difflib import get_close_matches
 from functools import partial
 from urllib.parse import quote
@@ -17,7 +17,7 @@ from starlette.types import Scope
 from services.portal.pages import ALL_PAGES
 from services.portal.words import LANGUAGES
 from shared.http.problems import language_of
-from shared.kernel.headers import prefers
+from shared.kernel.headers import JSON, preferred, prefers
 
 ELSEWHERE = {
     "/convention/translations": "/convention",
@@ -29,6 +29,19 @@ ELSEWHERE = {
 
 OF_THE_API = ("v1", "operations", "openapi", "issuer")
 """The first parts of the addresses for programs. These get a problem document, also in a browser."""
+
+IN_THE_FEED = frozenset(
+    {
+        "/convention",
+        "/convention/translations",
+        "/rulebook",
+        "/interpretations/{id}",
+        "/bulletins/{id}",
+    }
+)
+"""The pages to which the Atom feed links. In release 0.2.0 and earlier, its only link was the API resource."""
+
+Endpoint = Callable[[Request], Awaitable[Response]]
 
 _TYPED = [page.path for page in ALL_PAGES if "{" not in page.path]
 
@@ -44,13 +57,31 @@ class _WithoutLanguage(Route):
         return (Match.PARTIAL, found) if is_browser else (Match.NONE, {})
 
 
+def page_route(path: str, endpoint: Endpoint, methods: Sequence[str] = ("GET",)) -> Route:
+    """The route of a page. If the feed links to the page, clients that prefer JSON are redirected to the API."""
+    if path in IN_THE_FEED:
+        endpoint = partial(_page_or_resource, endpoint)
+    return Route(path, endpoint, methods=list(methods))
+
+
+async def _page_or_resource(page: Endpoint, request: Request) -> Response:
+    wants_json = preferred(request.headers.get("accept"), ("text/html", JSON)) == JSON
+    if wants_json and request.method != "POST":
+        _, _language, address = address_of(request).split("/", 2)
+        response: Response = RedirectResponse(f"/v1/{address}")
+    else:
+        response = await page(request)
+    response.headers.add_vary_header("Accept")
+    return response
+
+
 def in_both_languages(pages: Sequence[BaseRoute], missing: BaseRoute) -> list[BaseRoute]:
     """The ``pages`` below ``/zh/`` and ``/en/``, also for an address with or without a slash too many, or without a language.
 
     ``missing``: answers all other addresses there.
     """
     slash = Route("/{path:path}/", _to_other_form)
-    others = [Route(path, partial(_to_page_elsewhere, page)) for path, page in ELSEWHERE.items()]
+    others = [page_route(path, partial(_to_page_elsewhere, to)) for path, to in ELSEWHERE.items()]
     inner = Router([*pages, *others, slash, missing], redirect_slashes=False)
     homes = [Route(f"/{language}", _to_other_form) for language in LANGUAGES]
     mounts = [Mount(f"/{language}", inner) for language in LANGUAGES]

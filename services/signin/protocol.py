@@ -39,9 +39,9 @@ SYSTEM = "system-"
 
 BACK = "/signed-in"
 UNKNOWN_PAGE = (
-    f"unknown redirect_uri. It must be <origin>{BACK}, and the operator must name the origin in GONGYUE_ALLOWED_ORIGINS."
+    f"unknown redirect_uri. It must be <origin>{BACK}, and the operator must name the origin in GONGYUE_SIGN_IN_ORIGINS and GONGYUE_ALLOWED_ORIGINS."
     " If this site has https, the page needs it too, except on localhost.\n"
-    f"redirect_uri 须为 <origin>{BACK}，且运维人员已将该来源列入 GONGYUE_ALLOWED_ORIGINS。"
+    f"redirect_uri 须为 <origin>{BACK}，且运维人员已将该来源列入 GONGYUE_SIGN_IN_ORIGINS 和 GONGYUE_ALLOWED_ORIGINS。"
     "本站使用 https 时，该页面也须使用 https（localhost 除外）。"
 )
 ANEW = ("prompt", "max_age")

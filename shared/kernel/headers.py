@@ -7,6 +7,9 @@ from ipaddress import IPv6Address, ip_address
 
 JSON = "application/json"
 
+_SENT_BY_DEFAULT = "text/plain"
+"""Some HTTP libraries send ``text/plain, */*`` with every request, so naming this type shows no preference."""
+
 _QUOTED = re.compile(r'"(?:[^"\\]|\\.)*+"?')
 _WEIGHT = re.compile(r"0?\.[0-9]+|1(?:\.0*)?")  # Java leaves out the zero
 
@@ -19,7 +22,7 @@ def media_type_in(header: str | None) -> str:
 def preferred(accept: str | None, offered: Sequence[str]) -> str | None:
     """The media type to which ``Accept`` gives the highest weight. None if it refuses all that are ``offered``.
 
-    The earlier one wins if weights are equal, or if there is no header.
+    At equal weight, a type that the header names beats one that only matches a wildcard. After that, the earlier offer wins.
     """
     ranges = _QUOTED.sub("", accept or "").strip() or "*/*"
     weights = {media_type_in(one): _weight_of(one) for one in reversed(ranges.split(","))}
@@ -28,7 +31,8 @@ def preferred(accept: str | None, offered: Sequence[str]) -> str | None:
         names = (kind, f"{kind.partition('/')[0]}/*", "*/*")  # the most specific one counts
         return next((weights[name] for name in names if name in weights), 0)
 
-    best = max(offered, key=weight)
+    named = weights.keys() - {_SENT_BY_DEFAULT}
+    best = max(offered, key=lambda kind: (weight(kind), kind in named))
     return best if weight(best) else None
 
 

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from tests.released.schemas import Comparison, Schema
+from tests.released.schemas import Comparison, Schema, forms
 
 
 def breaks(old: Schema, new: Schema) -> Iterator[str]:
@@ -32,6 +32,8 @@ def _operation(old: Schema, new: Schema, sends: Comparison) -> Iterator[str]:
     body, body_now = old.get("requestBody", {}), new.get("requestBody", {})
     if body_now.get("required") and not body.get("required"):
         yield "the request needs a body"
+    if not body:
+        yield from _added_body(body_now, sends.new)
     yield from _content(body, body_now, sends, "request")
     gets = replace(sends, gets=not sends.gets)
     further = new["responses"].keys() - old["responses"].keys()
@@ -43,6 +45,13 @@ def _operation(old: Schema, new: Schema, sends: Comparison) -> Iterator[str]:
             yield from _content(response, new["responses"][status], gets, name)
         else:
             yield f"{name} is gone"
+
+
+def _added_body(body: Schema, document: Schema) -> Iterator[str]:
+    """An operation without a body ignores any body, so clients may be sending one."""
+    for media in body.get("content", {}).values():
+        if any(f.get("additionalProperties") is False for f in forms(media["schema"], document)):
+            yield "the new request body refuses unknown fields"
 
 
 def _callers(old: Schema, new: Schema) -> Iterator[str]:

@@ -164,6 +164,14 @@ def test_an_addition_to_the_api_is_no_break(before: str, after: str) -> None:
     assert [*breaks(yaml.safe_load(API), yaml.safe_load(changed(API, before, after)))] == []
 
 
+def test_a_new_body_that_refuses_what_was_ignored_is_a_break() -> None:
+    body = '      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/Letter"}}}}\n'
+    without_body = yaml.safe_load(changed(API, body, ""))
+    assert [*breaks(without_body, yaml.safe_load(API))] == [
+        "POST /v1/letters: the new request body refuses unknown fields"
+    ]
+
+
 SURFACE = """
 gongyue post: {--copies: {type: integer, default: 1}, --colour: {enum: [red, blue], default: red}, argument 1: {type: string}}
 settings: {POST_LIMIT: {type: integer, maximum: 100, default: 10}}

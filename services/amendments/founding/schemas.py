@@ -8,7 +8,16 @@ from pydantic import Field, ValidationError, model_validator
 from services.amendments.founding.domain.founding import MOST_UNITS, Founding, InitiatingUnit
 from services.amendments.founding.domain.lifecycle import FoundingStatus
 from shared.contracts.base import SectorKey
-from shared.http.strict import COPIED_LINES, Body, Copied, Email, Line, LongProse, SubjectBody
+from shared.http.strict import (
+    COPIED_LINES,
+    AddedBody,
+    Body,
+    Copied,
+    Email,
+    Line,
+    LongProse,
+    SubjectBody,
+)
 from shared.http.views import BasisOut, SubjectOut, View, sent
 from shared.kernel.actor import Actor, Issuer, Role
 from shared.kernel.credit_code import normalised
@@ -86,7 +95,7 @@ class NameInitiatingUnits(Body):
         return [unit.unit(issuer) for unit in self.units]
 
 
-class SignConvention(Body):
+class SignConvention(AddedBody):
     """What you have read, as in `GET /v1/convention`. If it has changed since, you do not sign."""
 
     model_config = sent({"text_digest": "0" * 64, "rulebook_version": 2})

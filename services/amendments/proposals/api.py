@@ -377,8 +377,9 @@ async def promulgate_proposal(
 ) -> ProposalOut:
     """The amendment becomes the next version of the convention, with what other amendments have changed since.
 
-    If nobody promulgates it, it takes effect by itself on the day after `promulgate_by`. It cannot begin later than that, unless
-    the proposal names its first day. Of two that collide, only the one with more votes can be promulgated.
+    If nobody promulgates it, it takes effect by itself on the day after `promulgate_by`. Under the two-person rule
+    (`organ.four_eyes`), it cannot begin later than that, unless the proposal names its first day. Without that rule, you can
+    choose any day within `promulgation.in_force_term`. Of two that collide, only the one with more votes can be promulgated.
 
     If another amendment has inserted a provision under the same number since the submission, this one gets the next number.
     Versions that begin later are published once more, with this amendment in their text. A secretary who proposed or supported

@@ -317,7 +317,10 @@ async def download_document(id: DocumentId, desk: CurrentDesk, request: Request)
 async def erase_document(id: DocumentId, body: EraseDocument, desk: CurrentDesk) -> DocumentOut:
     """For case officers, for example at the request of a third person. The checksum and the reason are kept.
 
-    A document in a docket needs two officers. After the first call, `erased_at` is null. It is erased when another officer sends
-    this call before `erasure_waits_until`, which is seven days later. The units that could read it get a notice.
+    Under the two-person rule (`organ.four_eyes`), a document in a docket needs two officers. After the first call, `erased_at` is
+    null, and the request is in the agenda of the other case officers. The document is erased when one of them sends this call
+    before `erasure_waits_until`, which is seven days later. Otherwise the request lapses, and its author is told.
+
+    The units that could read the document get a notice of the erasure.
     """
     return _view(await documents.erase_document(desk.work, id, desk.actor, body.reason), desk.url)

@@ -163,12 +163,18 @@ documents = Table(
     Column("erased_because", Text),
     Column("erasure_asked_by", SubjectText, comment="The first of the two officers"),
     Column("erasure_waits_until", Instant),
+    Column("erasure_reason", Text),
     UniqueConstraint("id", "in_dispute"),
 )
 Index(
     "ix_documents_unfiled",
     documents.c.created_at,
     postgresql_where=documents.c.in_dispute.is_(None),
+)
+Index(
+    "ix_documents_erasure_waits",
+    documents.c.erasure_waits_until,
+    postgresql_where=documents.c.erasure_waits_until.is_not(None),
 )
 
 document_chunks = Table(

@@ -30,11 +30,11 @@ def last_ruling(matter: Matter) -> Entry[Any]:
     return next(entry for entry in reversed(matter.entries) if entry.action in RULINGS)
 
 
-def agreed_words(matter: Matter, reasons: str) -> Addendum | None:
+def agreed_words(matter: Matter, reasons: str, *, has_four_eyes: bool) -> Addendum | None:
     """What members may read after the latest entry, which has words for the result. None if these need a second officer.
 
-    They need none if their author made the ruling, or if they are its ``reasons`` and nothing else. A second officer agrees by
-    entering the same words next. This includes what the first one said was left out.
+    They need none without the two-person rule, if their author made the ruling, or if they are its ``reasons`` and nothing else.
+    A second officer agrees by entering the same words next. This includes what the first one said was left out.
     """
     ruling = last_ruling(matter)
     *earlier, latest = (e for e in matter.entries[ruling.number :] if isinstance(e.said, Addendum))
@@ -44,7 +44,8 @@ def agreed_words(matter: Matter, reasons: str) -> Addendum | None:
         if (first.text, first.summary) == (words.text, words.summary):
             return first
     unchanged = (Publication(ResultText(reasons)), Addendum(ResultText(reasons)))
-    return words if latest.subject == ruling.subject or words in unchanged else None
+    is_decided = latest.subject == ruling.subject or words in unchanged
+    return words if is_decided or not has_four_eyes else None
 
 
 def beginning_of(text: str) -> str:

@@ -270,7 +270,7 @@ async def approve_application(
 ) -> ApplicationOut:
     """The unit meets both criteria of Art. 28. It becomes a member when the instrument is signed.
 
-    If a member or an approved applicant with another identifier has its name, the approval needs `name_confirmed`.
+    If a member or an approved applicant with another identifier has its registered name (`legal_name_zh`), the approval needs `name_confirmed`.
     """
     is_confirmed = body is not None and body.name_confirmed
     return desk.application(

@@ -25,7 +25,17 @@ from services.membership.register.domain.particulars import Particulars
 from services.membership.register.errors import ParticularsNotValid
 from shared.contracts.base import SectorKey
 from shared.http.faults import KNOWN_SECTORS
-from shared.http.strict import Body, Copied, Email, Flag, Line, Moment, Prose, SubjectBody
+from shared.http.strict import (
+    AddedBody,
+    Body,
+    Copied,
+    Email,
+    Flag,
+    Line,
+    Moment,
+    Prose,
+    SubjectBody,
+)
 from shared.http.views import LONG_AGO, SUBJECT, URL, BasisOut, SubjectOut, View, sent, shown
 from shared.http.withheld import WithheldActions
 from shared.kernel.actor import Issuer, Subject
@@ -176,7 +186,7 @@ class ReturnApplication(Body):
     missing: Annotated[list[Line], Field(min_length=1, max_length=50)]
 
 
-class ApproveApplication(Body):
+class ApproveApplication(AddedBody):
     """Needed only if another unit has the name of the applicant."""
 
     model_config = sent({"name_confirmed": False})

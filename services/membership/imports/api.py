@@ -207,7 +207,7 @@ async def import_members(
     `left_out` names them.
 
     Some certificates show an identifier whose check digit is wrong. It is accepted if the optional column `identifier_confirmed`
-    repeats it. In the same way, `name_confirmed` repeats a name that another member or a row above has.
+    repeats it. In the same way, `name_confirmed` repeats a registered name that another member or a row above has.
 
     A dry run shows the first rows as they were read.
 
@@ -223,7 +223,7 @@ async def import_members(
     `id` or `identifier` name the members. A dry run shows the old and the new values. The changes are valid from today. A row
     with another identifier, first day or last day is refused: these need a correction or an ending. The row of a unit that has
     changed or left meanwhile is named, and the others are written. Without the column `version`, what a unit has entered itself is
-    replaced only with `seen`.
+    replaced only with `seen`. The registrars get a notice if rows were skipped.
     """
     if sector is not None:
         (await rulebook_in_force(desk.work)).check_sectors([sector], "?sector")

@@ -270,14 +270,14 @@ async def save_layout(
 
 async def finish_import(
     work: Work, import_id: str, status: str, *, shows_rows: bool = False
-) -> None:
-    """Delete the file, and what was read in the rows unless a dry run ``shows_rows``."""
+) -> int:
+    """Delete the file, and what was read in the rows unless a dry run ``shows_rows``. Returns the number of refused rows."""
     if not shows_rows:
         await work.run(
             "UPDATE import_rows SET entry = NULL WHERE import_id = :id AND entry IS NOT NULL",
             id=import_id,
         )
-    await work.run(
+    refused: int = await work.value(
         """
         UPDATE imports
         SET status = :status, file = NULL, finished_at = :now, updated_at = :now,
@@ -285,8 +285,10 @@ async def finish_import(
             rows_written = CASE WHEN :is_done THEN rows_total - refused ELSE 0 END
         FROM (SELECT count(*) AS refused FROM import_rows WHERE import_id = :id AND cardinality(problems) > 0) AS counted
         WHERE id = :id
+        RETURNING rows_refused
         """,
         id=import_id,
         status=status,
         is_done=status == "done",
     )
+    return refused

@@ -311,11 +311,14 @@ async def list_events(
 ) -> EventsOut:
     """The bodies that webhooks have, for all events that concern your unit, oldest first.
 
+    A system gets all events. A person gets only those whose `url` the mandate allows to read.
+
     They go back as far as the delivery log, whose period the operator sets (90 days by default). Ask again with `next` for later events. It stays the same while there are none.
     """
     rows = await desk.reading.rows(
         recovery.EVENTS,
         member_id=desk.own_member,
+        subject=desk.own_subject,
         after=after,
         before=await recovery.newest_complete(desk.reading),
         limit=limit,

@@ -109,7 +109,7 @@ async def list_inbox(
     """An officer gets the notices to its roles, a unit those from the time when it was a member. A unit that has left can read them for a limited time.
 
     A person gets what the mandate covers: `vote` proposals and ballots, `cases` the unit's disputes, reports, cases and inspections, `circulars` all that is
-    announced to members, petitions and endpoints, and only `all` the unit's record. A system gets all notices, because its webhooks lead to them.
+    announced to members, including proposals and ballots, petitions and endpoints, and only `all` the unit's record. A system gets all notices, because its webhooks lead to them.
 
     Muted categories are left out, unless you ask for one by `category`.
     """

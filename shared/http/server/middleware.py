@@ -17,6 +17,7 @@ from shared.http.access_log import AccessLogEntry
 from shared.http.etags import FOR_EVERYONE, name_encoding
 from shared.http.problems import HeadersTooLarge, Unavailable, problem, refusal_for
 from shared.http.server.metrics import Metrics
+from shared.http.server.origins import warn_of_malformed_origins
 from shared.kernel.errors import Refusal
 from shared.kernel.ids import new_id
 from shared.logs import get_logger, origin
@@ -173,6 +174,7 @@ def _is_too_large(headers: Sequence[tuple[bytes, bytes]]) -> bool:
 
 def add_middleware(app: FastAPI, suite: SuiteSettings) -> None:
     """Compress the answers of ``app``, and put ``RecordingMiddleware`` around it."""
+    warn_of_malformed_origins("GONGYUE_ALLOWED_ORIGINS", suite.allowed_origins)
     app.add_middleware(
         GZipMiddleware, compresslevel=GZIP_LEVEL, exclude_content_types=COMPRESSED_ALREADY
     )

@@ -18,7 +18,7 @@ OTHERWISE = {
     "documents": "other forms upload their files with it",
     "inbox/{notice_id}/reply/files": "the form of a reply uploads its files with it",
     "notices/{notice_id}/replies/{member_id}/files": "the form of a reply uploads its files with it",
-    "documents/{id}/erasure": "for a court order, by the API only",
+    "documents/{id}/erasure": "requested by the API only; `test_approvals` sends the form that approves it",
     "oversight-reports/{id}/answer": "needs the authority's private key: `gongyue oversight`",
     "inbox/unsubscriptions/{token}": "a link in e-mails",
     "inbox/unsubscriptions/{token}/confirmation": "the button of the page behind that link",

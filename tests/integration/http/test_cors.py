@@ -2,6 +2,7 @@
 
 import httpx
 import pytest
+from structlog.testing import capture_logs
 
 from services.membership.service import membership
 from shared.messaging.memory import MemoryBus
@@ -35,6 +36,15 @@ async def test_only_allowed_origins_can_send_tokens(origin: str, status: int) ->
     assert answer.status_code == status
     assert ("GONGYUE_ALLOWED_ORIGINS" in answer.text) == (status == 400)
     assert answer.headers.get("access-control-allow-origin") == (PORTAL if status == 200 else None)
+
+
+def test_an_origin_that_can_never_match_is_logged_at_startup() -> None:
+    suite = SuiteSettings(allowed_origins=f"{PORTAL}:443 {PORTAL}/app")
+    with capture_logs() as lines:
+        create_app(membership(suite=suite), MemoryBus(), parts={Part.API})
+    assert [(line["setting"], line["origin"]) for line in lines] == [
+        ("GONGYUE_ALLOWED_ORIGINS", f"{PORTAL}/app")
+    ]
 
 
 @pytest.mark.asyncio(loop_scope="session")

@@ -30,10 +30,9 @@ async def test_new_members_and_circulars_are_counted_in_their_time(world: World)
         assert {count for name, count in past.items() if not name.endswith("_now")} == {0}
 
 
-async def test_the_figures_are_also_a_spreadsheet(world: World) -> None:
+@pytest.mark.parametrize("accept", ["text/csv", "text/csv, */*"])
+async def test_the_figures_are_also_a_spreadsheet(world: World, accept: str) -> None:
     secretary = world.as_(Who.SECRETARY)
-    answer = await secretary.ask(
-        "GET", "/v1/cases-figures", headers={"Accept": "text/csv"}, expect=200
-    )
+    answer = await secretary.ask("GET", "/v1/cases-figures", headers={"Accept": accept}, expect=200)
     rows = {row["name"]: int(row["count"]) for row in csv.DictReader(io.StringIO(answer.text))}
     assert rows == await figures(world, "cases")

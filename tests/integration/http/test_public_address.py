@@ -13,11 +13,14 @@ from pydantic import SecretStr
 from starlette.types import ASGIApp, Receive, Scope, Send
 
 from deploy.gateway.hub import create_hub
+from services.notifications.notices.wording import PUBLIC_TYPES, announcement_of
 from services.notifications.settings import NotificationsSettings
 from services.portal.sign_in import MEMBER, TOKEN
 from services.signin.by_mail import create_provider
+from shared.contracts.catalog import CATALOG
 from shared.settings import OWN_ISSUER
 from tests.integration.http.sockets import listening
+from tests.support.announcements import announced
 from tests.support.gateway import running_gateway
 from tests.support.suite import SUITE
 from tests.support.world import Who, World
@@ -133,3 +136,15 @@ async def test_every_address_leads_to_the_public_one(
         await reader.follow(reader.read("the new calendar", page))
         assert any(re.fullmatch(r"/zh/calendar/[\w-]+\.ics", path) for path in reader.seen)
     assert not reader.faults, "\n".join(reader.faults)
+
+
+@pytest.mark.parametrize("type_", PUBLIC_TYPES)
+async def test_a_page_in_the_feed_redirects_a_client_that_prefers_json(
+    deployment: httpx.AsyncClient, type_: str
+) -> None:
+    resource = announcement_of(announced(CATALOG[type_].event), SUITE.organ_zone).link
+    page = resource.replace("/v1/", "/zh/", 1)
+    for accept in ("application/json", "*/*", "application/json, text/plain, */*", "text/html"):
+        answer = await deployment.get(page, headers={"Accept": accept})
+        assert (answer.headers.get("location") == resource) == ("json" in accept), accept
+        assert "Accept" in answer.headers.get_list("vary", split_commas=True)

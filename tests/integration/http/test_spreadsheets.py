@@ -84,6 +84,7 @@ async def test_a_spreadsheet_is_only_for_who_prefers_it_to_json(world: World, pa
         f"{CSV}, {XLSX}, application/json": "application/json",
         "application/json, text/csv;q=0.5": "application/json",
         "text/csv;q=0": "application/json",
+        "text/csv, */*": "text/csv",
         "application/json;q=0.5, Text/CSV": CSV,
     }.items():
         answer = await world.as_(Who.REGISTRAR).ask("GET", path, headers={"Accept": accept})

@@ -7,6 +7,7 @@ from urllib.parse import urlencode
 
 import httpx
 import pytest
+from structlog.testing import capture_logs
 
 from deploy.issuer import DevelopmentIssuer
 from services.portal.sign_in import TOKEN
@@ -96,6 +97,26 @@ async def test_a_page_without_https_signs_in_only_on_the_own_computer(visit: Vis
     for origin, status in statuses.items():
         asked = await visit.browser.get(authorize(redirect_uri=f"{origin}/signed-in"))
         assert asked.status_code == status, origin
+
+
+@pytest.mark.parametrize(
+    ("setting", "status", "warnings"),
+    [
+        ("", 200, ["sign_in_origins_not_set"]),
+        ("none", 400, []),
+        ("https://other.example", 400, []),
+        (f"{PORTAL}:443", 200, []),
+        ("portal.example", 400, ["origin_never_matches"]),
+    ],
+)
+async def test_signing_in_has_its_own_setting_and_falls_back_to_the_allowed_origins(
+    visit: Visit, setting: str, status: int, warnings: list[str]
+) -> None:
+    with capture_logs() as lines:
+        visit.start(sign_in_origins=setting)
+    assert [line["event"] for line in lines] == warnings
+    assert all("GONGYUE_SIGN_IN_ORIGINS" in str(line) for line in lines)
+    assert (await visit.browser.get(authorize())).status_code == status
 
 
 async def test_a_code_counts_once_with_its_verifier_and_its_address(visit: Visit) -> None:

@@ -18,6 +18,7 @@ from tests.support.containers.network import make_bridges
 
 COMPLETED, HEALTHY, STARTED = "service_completed_successfully", "service_healthy", "service_started"
 POLL_SECONDS = 0.1
+PROJECT = "gongyue"
 
 
 class Compose:
@@ -30,8 +31,15 @@ class Compose:
         for name in given.names or self._file.services:
             self._image(name, anew=True)
 
-    def config(self, _given: Namespace) -> None:
-        print(*self._file.chosen([]), sep="\n")
+    def config(self, given: Namespace) -> None:
+        """Of the whole configuration, only the first line is printed."""
+        print(*self._file.chosen([]) if given.services else [f"name: {PROJECT}"], sep="\n")
+
+    def volume(self, given: Namespace) -> None:
+        """``docker volume inspect``, without its output."""
+        project, _, name = given.name.partition("_")
+        if project != PROJECT or not (VOLUMES / name).exists():
+            raise Refused(f"get {given.name}: no such volume")
 
     def up(self, given: Namespace) -> None:
         names = self._file.chosen(given.names, alone=given.no_deps)
@@ -182,7 +190,12 @@ def end(containers: Iterable[Container]) -> None:
 def arguments() -> ArgumentParser:
     """The commands and options that the stand-in knows."""
     docker = ArgumentParser(prog="docker", allow_abbrev=False)
-    compose = docker.add_subparsers(required=True).add_parser("compose", allow_abbrev=False)
+    groups = docker.add_subparsers(required=True)
+    volume = groups.add_parser("volume", allow_abbrev=False)
+    volume.add_argument("verb", choices=["inspect"])
+    volume.add_argument("name")
+    volume.set_defaults(do="volume")
+    compose = groups.add_parser("compose", allow_abbrev=False)
     commands = compose.add_subparsers(dest="do", required=True)
 
     def command(name: str, *flags: str, names: str | None = "*") -> ArgumentParser:
@@ -194,7 +207,7 @@ def arguments() -> ArgumentParser:
         return parser
 
     command("build")
-    command("config", names=None).add_argument("--services", action="store_true", required=True)
+    command("config", "--services", names=None)
     command("up", "--build", "--wait", "--no-deps").add_argument(
         "--detach", "-d", action="store_true", required=True
     )

@@ -98,6 +98,13 @@ def test_a_new_server_takes_over_keys_and_officers_but_nothing_of_the_old_machin
     }
 
 
+def test_other_sites_still_sign_people_in_after_a_move_to_a_new_server():
+    here, saved = {settings.SIGN_IN_ORIGINS: "none"}, {"GONGYUE_ALLOWED_ORIGINS": "https://a.cn"}
+    assert settings.SIGN_IN_ORIGINS not in settings.taken_over(here, saved)
+    assert settings.taken_over(here, {})[settings.SIGN_IN_ORIGINS] == "none"
+    assert settings.taken_over(here, saved | here)[settings.SIGN_IN_ORIGINS] == "none"
+
+
 def test_a_server_knows_its_backups_after_a_key_was_replaced():
     assert settings.is_same_installation(
         {"CASES_RECEIPT_KEY": "new,old"}, {"CASES_RECEIPT_KEY": "old"}

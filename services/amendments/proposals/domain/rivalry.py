@@ -9,8 +9,10 @@ from services.amendments.convention.domain.changes import Base
 from services.amendments.proposals.domain.fitting import Amendment
 from services.amendments.proposals.domain.lifecycle import ProposalStatus
 from services.amendments.proposals.domain.proposal import Proposal
+from shared.kernel.rulebook import Rulebook
 from shared.kernel.terms import civil_day
 
+IN_FORCE_TERM = "promulgation.in_force_term"
 ADOPTED, CLOSED, OPEN = ProposalStatus.ADOPTED, ProposalStatus.CLOSED, ProposalStatus.OPEN
 
 
@@ -80,8 +82,15 @@ def what_waits(proposal: Proposal) -> Literal["ballot", "objections", "promulgat
     return "objections" if proposal.awaits_objections else "ballot"
 
 
-def first_days(proposal: Proposal, today: date) -> tuple[date, date]:
-    """The earliest and the latest first day of an adopted amendment. An officer cannot make it begin later than it would by itself."""
+def first_days(proposal: Proposal, today: date, rulebook: Rulebook) -> tuple[date, date]:
+    """The earliest and the latest day on which an adopted amendment can come into force.
+
+    A day that the proposal names is binding. Otherwise, the two-person rule keeps one officer from delaying the amendment
+    beyond the day on which it would take effect automatically.
+    """
     if decided := proposal.draft.in_force_on:
         return max(decided, today), max(decided, today)
-    return today, max(today, (proposal.promulgate_by or today) + timedelta(days=1))
+    automatic = max(today, (proposal.promulgate_by or today) + timedelta(days=1))
+    if rulebook.has_four_eyes:
+        return today, automatic
+    return today, max(automatic, rulebook.term(IN_FORCE_TERM).last_day(today))

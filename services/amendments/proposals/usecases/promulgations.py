@@ -26,6 +26,7 @@ from shared.contracts.amendments import (
     ProposalPromulgationDue,
     ProposalPromulgationOverdue,
 )
+from shared.db.rulebooks import rulebook_in_force
 from shared.db.work import Work
 from shared.kernel.actor import Actor, subject_of
 from shared.kernel.terms import civil_day
@@ -48,7 +49,7 @@ async def promulgate(
     if other := await waited_for(work, proposal):
         raise OtherProposalFirst(proposal_id=other.id)
     promulgation = await _promulgation(work, proposal)
-    first, last = first_days(proposal, work.today)
+    first, last = first_days(proposal, work.today, await rulebook_in_force(work))
     day = in_force_on or first
     check_in_force_on(day, promulgation.first_day(first), promulgation.first_day(last))
     await _publish(work, proposal, promulgation, day)
@@ -71,7 +72,7 @@ async def take_effect(work: Work, proposal: Proposal) -> bool:
 async def publish_by_itself(work: Work, proposal: Proposal) -> None:
     """Publish a locked amendment that waits for no other one. It begins on its first possible day."""
     promulgation = await _promulgation(work, proposal)
-    first, _ = first_days(proposal, work.today)
+    first, _ = first_days(proposal, work.today, await rulebook_in_force(work))
     await _publish(work, proposal, promulgation, promulgation.first_day(first))
 
 

@@ -5,6 +5,9 @@ from dataclasses import dataclass
 
 from services.membership.members.errors import NameTaken
 
+REGISTERED_NAME = "legal_name_zh"
+"""The only name that is compared. Different companies can have the same English name: 华兴 and 华星 are both Huaxing."""
+
 
 @dataclass(frozen=True, slots=True)
 class Bearer:

@@ -4,12 +4,13 @@ from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from sqlalchemy import bindparam, or_, select, text
+from sqlalchemy import bindparam, case, or_, select, text, true
 
 from services.notifications.delivery.store.deliveries import LEASE
 from services.notifications.delivery.store.messages import CHUNK, make_due
 from services.notifications.delivery.tables import webhook_messages
 from services.notifications.endpoints.domain.endpoint import filters_matching
+from services.notifications.endpoints.store import is_covered, reads_everything
 from services.notifications.endpoints.tables import webhook_endpoints
 from services.notifications.notices.domain.message import VERIFICATION_REQUESTED
 from services.notifications.notices.store.audiences import was_addressed
@@ -35,7 +36,18 @@ MESSAGES_OF_MEMBER = (
 )
 """The messages for ``member_id`` with ids between ``after`` and ``before``, oldest first."""
 
-EVENTS = MESSAGES_OF_MEMBER.limit(bindparam("limit"))
+_IS_READABLE = case(
+    (webhook_messages.c.notice_id.is_not(None), is_covered(earlier=False)),
+    # These link to the list of representatives, which needs the scope ``all``.
+    (
+        webhook_messages.c.type.startswith("membership.representative."),
+        reads_everything(earlier=False),
+    ),
+    else_=true(),
+)
+EVENTS = MESSAGES_OF_MEMBER.where(_IS_READABLE).limit(bindparam("limit"))
+"""The same without the messages whose link ``subject`` cannot open. A system gets all messages."""
+
 _AGAIN = """
     UPDATE webhook_deliveries AS d
     SET status = 'pending', failures = 0, next_attempt_at = clock_timestamp(), settled_at = NULL

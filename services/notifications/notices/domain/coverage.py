@@ -14,6 +14,9 @@ SCOPES = (
 
 OTHERWISE = Scope.CIRCULARS
 
+ALSO_READS = {Scope.CIRCULARS: Scope.VOTE}
+"""A mandate with the first scope can also read the notices that need the second, but gets no e-mail about them."""
+
 URGENT = frozenset(
     {"membership.member.record_changed.v1", "membership.member.claim_code_issued.v1"}
 )

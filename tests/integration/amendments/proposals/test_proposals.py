@@ -9,6 +9,7 @@ from deploy.demo.caller import if_match, path_of
 from services.amendments.drafts.store import proposed_annexes
 from shared.kernel.actor import Role, Scope, Subject
 from shared.kernel.terms import OPENING
+from tests.integration.amendments.convention.test_texts import by_two, one_officer
 from tests.integration.amendments.office import Json, Office, a_draft, an_annex
 from tests.support.suite import ISSUER, code_of
 
@@ -172,6 +173,25 @@ async def test_another_secretary_than_the_proposer_must_promulgate(office: Offic
     assert promulgated["status"] == "promulgated"
     convention = await office.public.get("/v1/convention")
     assert (convention["version"]["version"], convention["to_come"][0]["in_force_on"]) == (1, day)
+
+
+@pytest.mark.slow
+async def test_without_the_two_person_rule_a_secretary_chooses_any_day_within_the_term(
+    office: Office,
+) -> None:
+    def in_days(days: int) -> str:
+        return str(office.register.now.date() + timedelta(days=days))
+
+    await office.members(1)
+    await by_two(office, "/v1/interpretations", one_officer())
+    adopted = await office.adopt()
+    assert code_of(await office.promulgate(adopted, in_days(400))) == (422, "in_force_too_late")
+    day = in_days(300)
+    assert (await office.promulgate(adopted, day)).json()["status"] == "promulgated"
+    assert (await office.public.get("/v1/convention"))["to_come"][0]["in_force_on"] == day
+
+    named = await office.adopt(a_draft("art_6", base_version=2, in_force_on=in_days(100)))
+    assert code_of(await office.promulgate(named, in_days(200))) == (422, "in_force_too_late")
 
 
 async def test_the_secretary_is_reminded_of_a_promulgation_which_then_happens_by_itself(

@@ -273,6 +273,28 @@ def test_make_env_asks_for_officers_and_mail_if_there_is_no_provider(tmp_path: P
     assert "COMPOSE_PROFILES is missing" in make_env(file).stderr
 
 
+@pytest.mark.parametrize(
+    ("given", "written"),
+    [
+        ("GONGYUE_ALLOWED_ORIGINS=https://a.example", "none"),
+        ("GONGYUE_SIGN_IN_ORIGINS=https://a.example", "https://a.example"),
+        ("POSTGRES_PASSWORD=ab", None),
+        ("CASES_RECEIPT_KEY=ab\nGONGYUE_ALLOWED_ORIGINS=https://a.example", None),
+    ],
+)
+def test_make_env_closes_sign_in_to_other_sites_only_in_a_new_installation(
+    tmp_path: Path, given: str, written: str | None
+) -> None:
+    (tmp_path / "env").write_text(given)
+    make_env(tmp_path / "env")
+    assert dotenv_values(tmp_path / "env").get("GONGYUE_SIGN_IN_ORIGINS") == written
+
+
+def test_make_env_says_that_it_switches_off_the_database_container(tmp_path: Path) -> None:
+    (tmp_path / "env").write_text("CASES_DATABASE_URL=postgresql+asyncpg://a:b@db/cases")
+    assert "POSTGRES_CONTAINERS=0" in make_env(tmp_path / "env").stderr
+
+
 def test_make_env_leaves_out_the_containers_that_own_servers_replace(tmp_path: Path) -> None:
     file = tmp_path / "env"
     given = [f"{name.upper()}_DATABASE_URL=postgresql+asyncpg://a:b@db/{name}" for name in DECLARED]

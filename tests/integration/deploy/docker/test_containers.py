@@ -13,10 +13,11 @@ from pathlib import Path
 import httpx
 import jwt
 import pytest
+from dotenv import dotenv_values
 from pyotp import TOTP
 
 from services.portal.sign_in import TOKEN
-from tests.architecture.source_code import ROOT
+from tests.architecture.source_code import ROOT, SERVICES
 from tests.support.containers import Machine
 from tests.support.containers.proxy import TlsProxy
 from tests.support.mailbox import Mailbox, mailbox
@@ -167,6 +168,23 @@ def test_check_notices_that_the_pages_do_not_open(machine: Machine, checkout: Pa
     checked = machine.run(CHECK, folder=checkout)
     machine.run("docker compose up --detach --wait gateway", folder=checkout, check=True)
     assert "✗ pages: the list of members does not open" in checked.stdout
+
+
+def test_an_upgrade_stops_if_the_data_is_in_the_volume_and_env_names_other_databases(
+    machine: Machine, checkout: Path, tmp_path: Path
+) -> None:
+    """Release 0.2.0 ignored these lines. The database ``postgres`` stands for an empty one on another server."""
+    folder = tmp_path / "upgraded"
+    shutil.copytree(checkout, folder)
+    url = f"postgresql+asyncpg://postgres:{dotenv_values(folder / '.env')['POSTGRES_PASSWORD']}@postgres/postgres"
+    with (folder / ".env").open("a") as file:
+        file.writelines(f"{service.upper()}_DATABASE_URL={url}\n" for service in SERVICES)
+    before = machine.run("docker compose ps", folder=checkout).stdout
+    stopped = machine.run("sh deploy/docker/make-env && sh deploy/docker/upgrade", folder=folder)
+    assert stopped.returncode == 1
+    assert "membership: the database has no tables" in stopped.stderr
+    assert "the volume gongyue_postgres exists" in stopped.stderr
+    assert machine.run("docker compose ps", folder=checkout).stdout == before
 
 
 def test_a_wrong_setting_is_noticed(machine: Machine, checkout: Path) -> None:

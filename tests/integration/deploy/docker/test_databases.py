@@ -15,12 +15,13 @@ from sqlalchemy.exc import DBAPIError
 from typer.testing import CliRunner
 
 from deploy.cli import app
-from deploy.docker.databases import make_databases, migrate
+from deploy.docker.databases import make_databases, migrate, why_empty
 from services.membership.service import membership
 from services.membership.settings import MembershipSettings
 from shared.db.work import Database
 from shared.http.server.health import newest_revision
 from shared.service import Service
+from tests.integration.deploy.backups.test_released_backups import FILES, reopened
 from tests.support.postgres import ZONE, TestPostgres, connected
 
 pytestmark = pytest.mark.slow
@@ -179,3 +180,16 @@ def test_the_command_names_the_service_that_failed_and_can_be_repeated(
     assert again.exit_code == 0
     assert "cases: a later release has migrated it, so nothing was changed\n" in again.output
     assert "membership\n" in again.output
+
+
+async def test_a_database_is_empty_until_it_has_members(
+    service: Service, postgres: TestPostgres
+) -> None:
+    assert "cannot be read" in (await why_empty(service) or "")
+    administrator = postgres.server.url().replace("+asyncpg", "")
+    await make_databases(administrator, [service])
+    assert await why_empty(service) == "the database has no tables"
+    await asyncio.to_thread(migrate, service, administrator)
+    assert await why_empty(service) == "the database has no members and no applications"
+    in_use = await asyncio.to_thread(reopened, postgres, FILES[0])
+    assert [await why_empty(one) for one in in_use] == [None] * 4

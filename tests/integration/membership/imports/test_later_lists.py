@@ -3,7 +3,7 @@
 import pytest
 
 from deploy.demo.caller import if_match
-from shared.contracts.membership import ListJoined
+from shared.contracts.membership import ListJoined, RowsSkipped
 from shared.kernel.actor import Role
 from tests.integration.membership.bulletins.test_bulletins import advance_to_next_month, edition
 from tests.integration.membership.imports.test_change_lists import (
@@ -41,6 +41,22 @@ async def test_units_that_changed_or_left_are_named_and_the_others_are_written(
         gone.member_id: ["not_member"],
     }
     assert [row["id"] for row in await exported(office) if not row["group"]] == [changed.member_id]
+    (news,) = await office.announced(RowsSkipped)
+    assert news.data == {"import_id": job["id"], "skipped_count": 2}
+
+
+async def test_the_registrars_are_told_that_a_list_did_not_replace_a_units_own_address(
+    office: Office,
+) -> None:
+    unit = await office.member()
+    await change_itself(office, unit, contact_email="own@unit.example")
+    file = written([{"identifier": unit.identifier, "contact_email": "listed@unit.example"}])
+    await office.import_file(file, has_changes=True, dry_run=True)
+    assert await office.announced(RowsSkipped) == []
+    job = await office.import_file(file, has_changes=True)
+    assert (job["status"], job["rows_refused"]) == ("done", 1)
+    (news,) = await office.announced(RowsSkipped)
+    assert news.data == {"import_id": job["id"], "skipped_count": 1}
 
 
 async def test_a_unit_that_left_is_named_also_if_its_row_changes_nothing(office: Office) -> None:

@@ -1,5 +1,7 @@
 """One company with two identifiers would have two votes. So a person confirms a name that another unit has."""
 
+import re
+
 import pytest
 
 from deploy.demo.caller import if_match
@@ -8,7 +10,7 @@ from shared.kernel.actor import Role
 from tests.integration.membership.imports.test_change_lists import exported, rows_of, written
 from tests.integration.membership.imports.test_imports import a_list, report
 from tests.integration.membership.members.test_particulars import change
-from tests.integration.membership.office import DAY, Office, facts, particulars_of
+from tests.integration.membership.office import DAY, Office, an_application, facts
 
 pytestmark = pytest.mark.slow
 
@@ -27,6 +29,12 @@ async def test_a_second_identifier_with_the_name_of_a_member_is_approved_only_if
     await office.sign(second, await office.handle(application, "approval", CONFIRMED))
     again = await change(office, first, legal_name_zh=NAME, contact_email="b@unit.example")
     assert again.status_code == 200, "a form sends the name with every change"
+
+
+async def test_a_reason_in_an_approval_is_ignored(office: Office) -> None:
+    application = await office.apply(office.unit())
+    approved = await office.handle(application, "approval", {"reason": "材料齐全。"})
+    assert approved["status"] == "approved"
 
 
 async def test_the_page_offers_the_confirmation_once_it_has_asked(office: Office) -> None:
@@ -55,12 +63,8 @@ async def test_a_member_takes_the_name_of_another_only_if_confirmed_and_the_regi
     office: Office,
 ) -> None:
     famous, unit = await office.member(office.unit(NAME)), await office.member()
-    for name in (
-        {"legal_name_zh": NAME},
-        {"legal_name_en": particulars_of(famous)["legal_name_en"]},
-    ):
-        refused = await change(office, unit, **name)
-        assert facts(refused.json(), "identifier") == ("name_taken", famous.identifier)
+    refused = await change(office, unit, legal_name_zh=NAME)
+    assert facts(refused.json(), "identifier") == ("name_taken", famous.identifier)
     assert await office.announced(MemberChangeDeclared) == []
     await change(office, unit, legal_name_zh=NAME, legal_representative="王强", **CONFIRMED)
     (news,) = await office.announced(MemberChangeDeclared)
@@ -69,6 +73,23 @@ async def test_a_member_takes_the_name_of_another_only_if_confirmed_and_the_regi
         {"field": "legal_name_zh", "old": unit.name, "new": NAME},
         {"field": "legal_representative", "old": "张磊", "new": "王强"},
     ]
+
+
+@pytest.mark.parametrize("english", ["Huaxing Ltd.", "N/A"])
+async def test_different_companies_can_have_the_same_english_name(
+    office: Office, english: str
+) -> None:
+    listed = a_list(office.unit("华兴公司"), office.unit("华星公司")).decode()
+    file, count = re.subn(r"Unit \d+ Ltd\.", english, listed)
+    assert count == 2
+    assert (await office.import_file(file.encode()))["status"] == "done"
+
+    applicant = office.unit("华行公司")
+    body = an_application(applicant)
+    body["particulars"]["legal_name_en"] = english
+    application = await office.app.as_(applicant.liaison).post("/v1/applications", body, expect=201)
+    assert (await office.handle(application, "approval"))["status"] == "approved"
+    assert (await change(office, await office.member(), legal_name_en=english)).status_code == 200
 
 
 async def test_only_registrars_learn_of_a_name_that_another_unit_plans(office: Office) -> None:

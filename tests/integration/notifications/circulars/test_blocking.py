@@ -34,6 +34,12 @@ async def test_the_public_log_verifies_after_a_block_and_has_its_hash(service: S
         assert base64.b64decode(extra).decode() == f"{name} {block['sha256']}"
 
 
+async def test_a_reason_in_a_correction_is_ignored(office: Office) -> None:
+    await office.member()
+    draft = await office.act(await office.issue(), "/correction", {"reason": "有误。"}, expect=201)
+    assert draft["status"] == "draft"
+
+
 async def test_where_one_officer_is_enough_a_whole_correction_is_blocked_at_once(
     office: Office,
 ) -> None:

@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import AsyncIterator
 from datetime import timedelta
 from functools import partial
+from typing import Any
 from urllib.parse import urlsplit
 
 import pytest
@@ -22,8 +23,10 @@ from shared.contracts.membership import (
     MandateExpiring,
     MandateExpiryReported,
     MandateKind,
+    MemberAcceded,
     MemberRecordChanged,
     OfficeHandedOver,
+    RepresentativeAppointed,
 )
 from shared.db.migrations import downgrade, upgrade
 from shared.kernel.actor import Role, Scope
@@ -57,6 +60,7 @@ COVERED = {
     "voter": {BALLOT},
     "both": {BALLOT, CASE},
 }
+READABLE = {**COVERED, "clerk": {CIRCULAR, BALLOT}}
 
 
 class Unit:
@@ -154,7 +158,7 @@ async def test_each_reads_and_gets_what_the_mandate_covers_and_nothing_else(unit
     await unit.gets_all_kinds()
     everything = await unit.inbox("system")
     assert set(everything.values()) == COVERED["boss"], "its webhooks lead to all of them"
-    for name, kinds in COVERED.items():
+    for name, kinds in READABLE.items():
         person = unit.office.app.as_(f"{name}@unit.example")
         assert set((await unit.inbox(name)).values()) == kinds
         assert (await person.get("/v1/inbox/counts"))["unread"] == len(kinds)
@@ -168,6 +172,27 @@ async def test_each_reads_and_gets_what_the_mandate_covers_and_nothing_else(unit
 
     await unit.office.app.as_("clerk@unit.example").post("/v1/inbox/read")
     assert (await unit.office.app.as_("lawyer@unit.example").get("/v1/inbox/counts"))["unread"] == 1
+
+
+async def test_a_person_gets_only_the_events_that_the_mandate_can_open(unit: Unit) -> None:
+    async def events(name: str) -> list[Any]:
+        page = await unit.office.app.as_(f"{name}@unit.example").get("/v1/events?limit=200")
+        return [event["body"] for event in page["items"]]
+
+    async def types(name: str) -> set[str]:
+        return {event["type"] for event in await events(name)}
+
+    async def has_all() -> bool:
+        return await types("system") >= {*COVERED["boss"], RepresentativeAppointed.type}
+
+    await unit.gets_all_kinds()
+    await eventually(has_all)
+    assert await events("boss") == await events("system")
+    assert await types("clerk") == {CIRCULAR, BALLOT, MemberAcceded.type}
+    clerk = unit.office.app.as_("clerk@unit.example")
+    for event in await events("clerk"):
+        if event["type"] != MemberAcceded.type:  # its link is public, and in another service
+            await clerk.get(urlsplit(event["data"]["url"]).path)
 
 
 @pytest.mark.parametrize("contact", ["Boss", "clerk", "lawyer"])

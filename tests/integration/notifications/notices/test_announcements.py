@@ -97,8 +97,11 @@ async def test_the_feed_has_only_what_is_public(office: Office, publisher: Amend
         assert element.findtext(f"{ATOM}id")
         assert element.findtext(f"{ATOM}title")
         assert datetime.fromisoformat(element.findtext(f"{ATOM}updated") or "").tzinfo
-    links = [link.get("href") for link in feed.iter(f"{ATOM}link") if link.get("rel") != "self"]
-    assert links == ["http://suite.test/zh/", "http://suite.test/zh/bulletins/7"], "for people"
+    assert "http://suite.test/zh/" in [link.get("href") for link in feed.findall(f"{ATOM}link")]
+    assert [link.attrib for link in entry.findall(f"{ATOM}link")] == [
+        {"href": "http://suite.test/zh/bulletins/7", "type": "text/html"},
+        {"href": "http://suite.test/v1/bulletins/7", "type": "application/json"},
+    ]
 
 
 async def test_each_officer_reads_the_notices_to_the_role(

@@ -24,6 +24,11 @@ from tests.unit.shared.http.test_strict_bodies import send
         ("text/html, application/xhtml+xml, */*;q=0.8", "application/json"),
         ("text/html, *; q=.2, */*; q=.2", "application/json"),
         ('text/csv;note="a,b";q=0.1, application/json;q=0.2', "application/json"),
+        ("text/*, */*", "application/json"),
+        ("application/json, text/csv, */*", "application/json"),
+        ("text/csv;q=0.5, */*", "application/json"),
+        ("text/csv, */*", "text/csv"),
+        ("*/*;q=0.5, application/*;q=0.5, text/csv;q=0.5", "text/csv"),
         ("text/*", "text/csv"),
         ("Text/CSV ; header=present,text/html", "text/csv"),
         ("application/json ; Q=0.5, text/csv;q=0.9", "text/csv"),
@@ -38,6 +43,12 @@ def test_the_media_type_with_the_highest_weight_is_chosen_and_else_the_first(
     accept: str | None, expected: str | None
 ) -> None:
     assert preferred(accept, ["application/json", "text/csv"]) == expected
+
+
+def test_the_default_header_of_an_http_library_gets_json() -> None:
+    offered = ["application/json", "text/plain"]
+    assert preferred("text/plain, */*", offered) == "application/json"
+    assert preferred("text/plain", offered) == "text/plain"
 
 
 @pytest.mark.parametrize(

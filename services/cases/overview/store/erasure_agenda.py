@@ -1,0 +1,63 @@
+"""Erasure requests in the agenda of case officers."""
+
+from dataclasses import replace
+from functools import cache
+from typing import Any
+
+from sqlalchemy import Select, and_, select
+from sqlalchemy.dialects.postgresql import distinct_on
+
+from services.cases.docket.domain.lifecycle import Capacity, procedure_of
+from services.cases.docket.store.visibility import CallerTraits, caller, visible_to
+from services.cases.docket.tables import docket_entries, documents, exhibits, matters
+from shared.db.rulebooks import rulebook_in_force
+from shared.db.statements import NOW
+from shared.db.work import Reading
+from shared.kernel.actor import Actor, Role
+from shared.kernel.agenda import Due
+
+_OF_EXHIBIT = and_(
+    docket_entries.c.matter_id == exhibits.c.matter_id, docket_entries.c.number == exhibits.c.number
+)
+
+
+@cache
+def _requests(sight: CallerTraits) -> Select[Any]:
+    """Select each document with a waiting request that the caller can see, with the first entry that shows it."""
+    return (
+        select(
+            *exhibits.c["matter_id", "title"],
+            *documents.c["erasure_asked_by", "erasure_waits_until"],
+        )
+        .join_from(documents, exhibits, exhibits.c.document_id == documents.c.id)
+        .join(docket_entries, _OF_EXHIBIT)
+        .join(matters, matters.c.id == exhibits.c.matter_id)
+        .where(
+            documents.c.erasure_waits_until > NOW,
+            visible_to(sight, docket_entries, of_any_kind=True),
+        )
+        .ext(distinct_on(documents.c.id))
+        .order_by(documents.c.id, docket_entries.c.entered_at)
+    )
+
+
+async def erasures_to_approve(reading: Reading, actor: Actor) -> list[Due]:
+    """The waiting requests. Each is a task for all case officers who can see the document, except its author."""
+    if not actor.has(Role.CASE_OFFICER):
+        return []
+    rows = await reading.rows(_requests(CallerTraits.of(actor)), **caller(actor))
+    if not rows:
+        return []
+    basis = replace((await rulebook_in_force(reading)).basis("organ.four_eyes"), rule="erasure")
+    return [
+        Due(
+            path=f"{procedure_of(row.matter_id).path}/{row.matter_id}",
+            title_zh=row.title,
+            basis=basis,
+            ends_at=row.erasure_waits_until,
+            binds=(Capacity.ORGAN,),
+            is_mine=row.erasure_asked_by != actor.subject,
+            then="lapsing",
+        )
+        for row in rows
+    ]

@@ -1,0 +1,131 @@
+"""Erasures and result texts follow the two-person rule, and the officers hear of what waits for them."""
+
+from typing import Any
+
+import pytest
+
+from shared.contracts.cases import ApprovalAdvanced, OfficerAddressed
+from shared.db.rulebooks import keep_rulebook
+from shared.kernel.actor import Role
+from tests.integration.cases.docket.test_approvals import HARSH, MILD, shown
+from tests.integration.membership.test_event_handlers import one_is_enough
+from tests.support.a_case import HEARD, C, Case
+from tests.support.case_office import CaseOffice
+from tests.support.case_pages import CasePages
+from tests.support.staff import enter_officer
+
+pytestmark = pytest.mark.slow
+
+REASON = {"reason": "含第三人信息。"}
+
+
+async def without_two_person_rule(office: CaseOffice) -> None:
+    async with office.database.begin() as work:
+        await keep_rulebook(work, one_is_enough(work.now))
+
+
+async def with_evidence(office: CaseOffice) -> tuple[Case, str]:
+    """A case, and the path of a document that the respondent has filed."""
+    case = await Case.opened(office)
+    await case.serve()
+    evidence = await case.unit.post("/v1/documents", content=b"%PDF-1.7 proof", expect=201)
+    documents = [{"id": evidence["id"], "title": "证据"}]
+    await case.do(case.unit, "response", {**HEARD, "documents": documents})
+    return case, f"/v1/documents/{evidence['id']}"
+
+
+async def tasks(office: CaseOffice, officer: int) -> list[Any]:
+    agenda = await office.officer(officer).get("/v1/cases-agenda?mine=true")
+    return [due["url"] for due in agenda["items"] if due["rule"] == "erasure"]
+
+
+async def notices(office: CaseOffice) -> list[str]:
+    return [event["stage"] for event in await office.announced(ApprovalAdvanced.type)]
+
+
+async def emails(office: CaseOffice) -> list[tuple[str, str, str]]:
+    events = await office.announced(OfficerAddressed.type)
+    return [(e["email"], e["stage"], f"/v1/{e['kind']}/{e['matter_id']}") for e in events]
+
+
+async def test_without_the_rule_one_officer_erases_a_filed_document(office: CaseOffice) -> None:
+    await without_two_person_rule(office)
+    case, path = await with_evidence(office)
+    assert (await office.officer(4).post(f"{path}/erasure", REASON))["erased_at"]
+    await case.unit.get(path, expect=409)
+    assert len(await office.announced("cases.matter.exhibit_erased.v1")) == 1
+    assert await notices(office) == []
+
+
+async def test_without_the_rule_members_read_the_text_of_any_officer(office: CaseOffice) -> None:
+    await without_two_person_rule(office)
+    case = await Case.opened(office)
+    await case.decide(None)
+    assert not (await case.as_officer(1, "publication", HARSH))["words_wait"]
+    assert await shown(office) == (HARSH["text"]["zh"], 1)
+    await case.as_officer(4, "addendum", MILD)
+    assert await shown(office) == (MILD["text"]["zh"], 2)
+    assert await notices(office) == []
+
+
+async def test_an_erasure_request_is_a_task_that_a_colleague_completes_on_the_pages(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    case, path = await with_evidence(office)
+    for _ in range(2):
+        await office.officer(4).post(f"{path}/erasure", REASON)
+    assert await notices(office) == ["erasure_waits"]
+    (task,) = await tasks(office, 3)
+    assert task.endswith(case.path)
+    assert await tasks(office, 4) == []
+    assert REASON["reason"] not in str(await case.unit.pages(f"{case.path}/docket"))
+
+    colleague, act = ("officer 3", Role.CASE_OFFICER), f"POST {path.removeprefix('/v1/')}/erasure"
+    assert "Erase the document: 证据" in await pages.open(colleague, case.path)
+    assert "Erase the document" not in await pages.open(("officer 4", Role.CASE_OFFICER), case.path)
+    assert f'value="{REASON["reason"]}"' in await pages.open(colleague, f"{case.path}?do={act}")
+    sent = await pages.ask(colleague, "POST", case.path, data={"act": act, **REASON})
+    assert sent.status_code == 303
+    await case.unit.get(path, expect=409)
+    assert await tasks(office, 5) == []
+
+
+async def test_the_author_is_told_once_when_an_erasure_request_lapses(office: CaseOffice) -> None:
+    await enter_officer(office, "officer 4", Role.CASE_OFFICER, account="li@association.example")
+    case, path = await with_evidence(office)
+    await office.officer(4).post(f"{path}/erasure", REASON)
+    await office.run_timer("lapse_erasures")
+    assert await emails(office) == []
+    await office.days(7)
+    for _ in range(2):
+        await office.run_timer("lapse_erasures")
+    assert await emails(office) == [("li@association.example", "erasure_lapsed", case.path)]
+    assert await notices(office) == ["erasure_waits", "erasure_lapsed"]
+    assert await tasks(office, 3) == []
+
+
+async def test_an_officer_with_a_conflict_of_interest_learns_nothing(office: CaseOffice) -> None:
+    _, path = await with_evidence(office)
+    conflict = {"unit": office.units[C], "reason": "亲属任职。"}
+    await office.officer(5).post("/v1/recusals", conflict, expect=201)
+    await office.officer(4).post(f"{path}/erasure", REASON)
+    assert (await tasks(office, 5), await notices(office)) == ([], [])
+    assert len(await tasks(office, 3)) == 1
+
+
+async def test_the_decider_is_asked_to_confirm_the_text_of_a_colleague(office: CaseOffice) -> None:
+    await enter_officer(office, "officer 2", Role.CASE_OFFICER, account="wu@association.example")
+    case = await Case.opened(office)
+    await case.decide(None)
+    request = ("wu@association.example", "result_text_waits", case.path)
+    await case.as_officer(1, "publication", HARSH)
+    assert (await emails(office), await notices(office)) == ([request], ["result_text_waits"])
+    await case.as_officer(2, "addendum", HARSH)
+    await case.as_officer(1, "addendum", HARSH)  # members read this text already
+    assert await emails(office) == [request]
+    await case.as_officer(1, "addendum", MILD)
+    assert await emails(office) == [request, request]
+
+    await enter_officer(office, "officer 2", account="wu@association.example")  # has left
+    await case.as_officer(1, "addendum", MILD)
+    assert await emails(office) == [request, request]

@@ -1,0 +1,39 @@
+"""Origins in settings are compared as browsers send them."""
+
+import pytest
+
+from shared.origins import malformed_in, origins_in
+
+
+@pytest.mark.parametrize(
+    ("typed", "sent"),
+    [
+        ("HTTPS://Portal.Example/", "https://portal.example"),
+        ("https://portal.example:443", "https://portal.example"),
+        ("http://portal.example:80", "http://portal.example"),
+        ("http://portal.example:443", "http://portal.example:443"),
+        ("https://例子.测试", "https://xn--fsqu00a.xn--0zwm56d"),
+        ("http://[::1]:5173", "http://[::1]:5173"),
+        ("capacitor://localhost", "capacitor://localhost"),
+        ("*", "*"),
+    ],
+)
+def test_an_origin_is_spelled_as_browsers_spell_it(typed, sent):
+    assert (origins_in(typed)[0], malformed_in(typed)) == (sent, [])
+
+
+@pytest.mark.parametrize(
+    "typed",
+    [
+        "portal.example",
+        "localhost:5173",
+        "https://portal.example/app",
+        "https://portal.example?a=1",
+        "https://*.portal.example",
+        "https://li@portal.example",
+        "https://portal.example:https",
+        "https://[::1",
+    ],
+)
+def test_an_entry_that_no_browser_sends_is_found(typed):
+    assert malformed_in(f"https://other.example, {typed}") == [typed]
