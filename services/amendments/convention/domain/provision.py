@@ -150,6 +150,21 @@ class ConventionText:
         }
         return hashlib.sha256(canonical(law)).hexdigest()
 
+    def without_unused_headings(self) -> "ConventionText":
+        """The same text without the default heading of sections, if it has none. Release 0.1.0 cannot read that heading."""
+        section = ProvisionKind.SECTION
+        if any(provision.kind is section for provision in self.provisions):
+            return self
+        headings = {
+            language: {
+                kind: pattern
+                for kind, pattern in patterns.items()
+                if kind is not section or pattern != REFERENCE_HEADINGS[language][section]
+            }
+            for language, patterns in self.headings.items()
+        }
+        return replace(self, headings=headings)
+
     def get(self, provision_id: str) -> Provision:
         """One provision. Raises ProvisionUnknown."""
         try:
