@@ -1,4 +1,4 @@
-"""What is new for programs since the last release, found by comparing the released interface with today's."""
+"""What is new for programs since release 0.2.0, found by comparing the released interface with today's."""
 
 import json
 import re
@@ -11,11 +11,13 @@ import yaml
 from shared.contracts.catalog import CATALOG
 from tests.architecture.source_code import ROOT, SERVICES
 from tests.support.documented import openapi_documents
-from tests.support.releases import RELEASED
 
 Document = Mapping[str, Any]
 Item = tuple[str, str, str]
 """Something that a program can use: the heading under which it is listed, its owner, and its name or meaning."""
+
+SINCE = "1e62f0d"
+"""The commit of release 0.2.0. Later commits with the same version number do not shorten the list."""
 
 HEADINGS = (
     "Deprecated",
@@ -111,7 +113,7 @@ def _values(schema: Document) -> Iterator[object]:
 
 def changes_as_lines() -> Iterator[str]:
     """The data of the page ``/docs/changes``, as JSON."""
-    folder = ROOT / "tests" / "released" / RELEASED[-1]
+    folder = ROOT / "tests" / "released" / SINCE
     old = [json.loads((folder / f"openapi-{name}.json").read_bytes()) for name in SERVICES]
     new = [openapi_documents()[name] for name in SERVICES]
     sections = changes(old, new)

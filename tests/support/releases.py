@@ -11,7 +11,7 @@ from shared.http.server.health import newest_revision
 from shared.service import Service
 from tests.architecture.source_code import FLOORS, ROOT
 
-RELEASED = ("aa3fd47", "1e62f0d")
+RELEASED = ("aa3fd47", "1e62f0d", "4706886b")
 """The released commits, oldest first."""
 
 LATER = """
@@ -25,10 +25,13 @@ def upgrade():
 
 
 def release_of(revision: str, folder: Path) -> Path:
-    """The code of an earlier release."""
+    """The code, the docs and the tests of an earlier release."""
     folder.mkdir()
     archive = subprocess.run(
-        ["git", "archive", revision, *FLOORS], cwd=ROOT, capture_output=True, check=False
+        ["git", "archive", revision, *FLOORS, "docs", "tests", "pyproject.toml"],
+        cwd=ROOT,
+        capture_output=True,
+        check=False,
     )
     if archive.returncode != 0:
         pytest.skip("this clone has no released commit")

@@ -72,7 +72,7 @@ class SeparateSuite(Suite):
         return await self.processes[service].stop()
 
 
-class _ByPath(httpx.AsyncBaseTransport):
+class ByPath(httpx.AsyncBaseTransport):
     """Sends each request to the service that serves its path, as a gateway does."""
 
     def __init__(self, ports: Mapping[str, int]) -> None:
@@ -91,7 +91,7 @@ class _ByPath(httpx.AsyncBaseTransport):
 @asynccontextmanager
 async def embedded(postgres: TestPostgres) -> AsyncIterator[Suite]:
     """Run all services in one process until the block ends."""
-    await asyncio.to_thread(_clone_databases, postgres)
+    await asyncio.to_thread(clone_databases, postgres)
     suite = await asyncio.to_thread(prepare, postgres.server, port=0, keys=None)
     suite = replace(suite, document_of=document_of)
     async with serving(suite), suite.client() as http:
@@ -133,7 +133,7 @@ async def separate(
             ports |= dict.fromkeys(service.paths, process.port)
         await asyncio.gather(*(process.start() for process in processes.values()))
         http = await stack.enter_async_context(
-            httpx.AsyncClient(transport=_ByPath(ports), base_url="http://suite.test", timeout=60)
+            httpx.AsyncClient(transport=ByPath(ports), base_url="http://suite.test", timeout=60)
         )
         databases = {
             s.name: Database(s.settings.database_url.get_secret_value(), zone=ZONE)
@@ -266,9 +266,11 @@ async def served_keys(issuer: DevelopmentIssuer) -> AsyncIterator[str]:
     keys = server(issuer.app(), port=port)
     task = asyncio.create_task(keys.serve())
     await eventually(lambda: _started(keys))
-    yield f"http://127.0.0.1:{port}{JWKS_PATH}"
-    keys.should_exit = True
-    await task
+    try:
+        yield f"http://127.0.0.1:{port}{JWKS_PATH}"
+    finally:
+        keys.should_exit = True
+        await task
 
 
 async def _started(running: object) -> bool:
@@ -294,7 +296,7 @@ def declared_on(postgres: TestPostgres, rabbit: RabbitNode, jwks_url: str) -> li
     ]
 
 
-def _clone_databases(postgres: TestPostgres) -> None:
+def clone_databases(postgres: TestPostgres) -> None:
     """Replace the databases of the services with empty ones. They are migrated once for all stories."""
     postgres.server.drop_databases(SERVICES)
     for service in all_services():

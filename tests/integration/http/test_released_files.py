@@ -16,23 +16,25 @@ pytestmark = pytest.mark.asyncio(loop_scope="session")
 SAMPLE = re.compile(r"^(\w+)(?:\{(.*)\})? ", re.MULTILINE)
 
 
-COLUMNS = [
-    (operation, columns)
-    for release in RELEASES.values()
-    for operation, columns in release["csv files"].items()
-]
+COLUMNS = sorted(
+    {
+        (operation, tuple(columns))
+        for release in RELEASES.values()
+        for operation, columns in release["csv files"].items()
+    }
+)
 
 
 @pytest.mark.parametrize(("operation", "columns"), COLUMNS)
 async def test_a_csv_file_begins_with_the_released_columns(
-    world: World, operation: str, columns: list[str]
+    world: World, operation: str, columns: tuple[str, ...]
 ) -> None:
     """New columns are at the end, for programs that count them."""
     service, _, name = operation.partition(".")
     request = await REQUESTS[service, name](world)
     reader = Who.REGISTRAR if request.by is Who.PUBLIC else request.by
     answer = await world.send(request, reader, {"Accept": "text/csv"})
-    assert next(csv.reader(answer.text.splitlines()))[: len(columns)] == columns
+    assert next(csv.reader(answer.text.splitlines()))[: len(columns)] == list(columns)
 
 
 async def test_metrics_have_their_released_names_and_labels(world: World) -> None:

@@ -30,10 +30,11 @@ from tests.architecture.source_code import ROOT
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres, connected
 from tests.support.proposal_requests import a_draft
+from tests.support.releases import RELEASED
 from tests.support.suite import SUITE
 from tests.support.world import Who, World, running_world
 
-FILES = [ROOT / "tests" / "released" / f"{commit}.zip" for commit in ("aa3fd47", "1e62f0d")]
+FILES = [ROOT / "tests" / "released" / f"{commit}.zip" for commit in RELEASED]
 COPY_HEADER_BYTES = 19
 CHANGED = {"outgoing_events": {11}, "log_state": {1, 2, 3, 4}}
 """By table, the places of columns whose values a restoration changes: ``published_at``, and where the public log goes on."""
@@ -206,7 +207,9 @@ async def check_the_past(world: World, saved: Saved, unit: Caller, member: str) 
     reports = (await authority.get("/v1/oversight-reports"))["items"]
     sealed = [base64.b64decode(report["sealed"]) for report in reports]
     assert saved.contains("cases/oversight_reports", *sealed)
-    for proposal in (await officer.get("/v1/proposals"))["items"]:
+    counted = [one for one in (await officer.get("/v1/proposals"))["items"] if one["seal"]]
+    assert counted
+    for proposal in counted:
         record = await officer.ask("GET", f"{path_of(proposal)}/record", expect=200)
         holds, lines = verify.run(record.content, seal=proposal["seal"])
         assert holds, lines

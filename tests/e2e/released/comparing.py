@@ -1,0 +1,84 @@
+"""Compares the response of a release with today's. Additions are no difference."""
+
+import csv
+from collections.abc import Iterator
+from contextlib import suppress
+from datetime import datetime, timedelta
+from typing import Any
+from xml.etree import ElementTree
+
+import httpx
+
+ATOM = "{http://www.w3.org/2005/Atom}"
+KEYS = ("id", "key", "type", "name")
+"""The fields by which items are matched if a list has another length."""
+
+SAME_MOMENT = timedelta(seconds=30)
+"""Some fields are relative to the time of the request."""
+
+
+def differences(old: httpx.Response, new: httpx.Response) -> Iterator[str]:
+    """Each as the path of a field, with ``[]`` left out, and after a colon the two values."""
+    if old.status_code != new.status_code:
+        yield f"status: {old.status_code}, now {new.status_code}"
+    elif _type(old) != _type(new):
+        yield f"type: {_type(old)}, now {_type(new)}"
+    else:
+        yield from _of_values(_content(old), _content(new), "body")
+
+
+def _type(response: httpx.Response) -> str:
+    return response.headers.get("content-type", "").partition(";")[0]
+
+
+def _content(response: httpx.Response) -> Any:
+    match _type(response):
+        case "application/problem+json":
+            return {"code": response.json()["code"]}
+        case "application/json":
+            return response.json()
+        case "text/csv":
+            return list(csv.DictReader(response.text.splitlines(keepends=True)))
+        case "application/atom+xml":
+            entries = ElementTree.fromstring(response.content).iter(f"{ATOM}entry")
+            return [
+                {part.tag.removeprefix(ATOM): part.text for part in entry}
+                | {"link": [link.get("href") for link in entry.iter(f"{ATOM}link")]}
+                for entry in entries
+            ]
+    return response.content
+
+
+def _of_values(old: Any, new: Any, path: str) -> Iterator[str]:
+    if isinstance(old, dict) and isinstance(new, dict):
+        for name, value in old.items():
+            yield from _of_values(value, new.get(name, "missing"), f"{path}.{name}")
+    elif isinstance(old, list) and isinstance(new, list):
+        yield from _of_lists(old, new, path)
+    elif path.endswith("next_cursor") and old and new:
+        return  # cursors are opaque
+    elif old != new and not _is_same_moment(old, new):
+        yield f"{path}: {old!r:.80}, now {new!r:.80}"
+
+
+def _of_lists(old: list[Any], new: list[Any], path: str) -> Iterator[str]:
+    if all(isinstance(item, str) for item in (*old, *new)):  # such as the allowed actions
+        yield from (f"{path}: {item} is gone" for item in old if item not in new)
+    elif len(old) == len(new):
+        for pair in zip(old, new, strict=True):
+            yield from _of_values(*pair, path)
+    else:
+        yield f"{path}: {'more' if len(new) > len(old) else 'fewer'} items"
+        by_key = {_key_of(item): item for item in new}
+        for item in filter(_key_of, old):
+            yield from _of_values(item, by_key.get(_key_of(item), "missing"), path)
+
+
+def _key_of(item: Any) -> Any:
+    return next((item[name] for name in KEYS if isinstance(item, dict) and name in item), None)
+
+
+def _is_same_moment(old: Any, new: Any) -> bool:
+    with suppress(TypeError, ValueError):
+        return abs(datetime.fromisoformat(old) - datetime.fromisoformat(new)) < SAME_MOMENT
+    return False

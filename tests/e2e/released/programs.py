@@ -1,0 +1,78 @@
+"""Runs the commands and the services of a release."""
+
+import asyncio
+import os
+import sys
+from collections.abc import AsyncIterator, Sequence
+from contextlib import AsyncExitStack, asynccontextmanager
+from pathlib import Path
+
+import httpx
+
+from deploy.issuer import DevelopmentIssuer
+from shared.service import Service
+from shared.settings import OWN_ISSUER
+from tests.support.suite import SUITE
+from tests.support.topologies import ByPath, ServiceProcess, served_keys
+
+NO_BROKER = "amqp://127.0.0.1:1/"
+
+
+def database_urls(services: Sequence[Service]) -> dict[str, str]:
+    """The settings that name the databases of ``services``."""
+    return {
+        f"{s.name.upper()}_DATABASE_URL": s.settings.database_url.get_secret_value()
+        for s in services
+    }
+
+
+async def python_in(code: Path, *arguments: str | Path, **settings: str) -> tuple[int, str]:
+    """Run Python in the folder of a release, whose modules then come first. Returns the exit status and the output."""
+    process = await asyncio.create_subprocess_exec(
+        sys.executable,
+        *arguments,
+        cwd=code,
+        env={"PATH": os.environ["PATH"], "COLUMNS": "200", **settings},  # noqa: TID251
+        stdout=asyncio.subprocess.PIPE,
+        stderr=asyncio.subprocess.STDOUT,
+    )
+    try:
+        output, _ = await process.communicate()
+    finally:
+        if process.returncode is None:
+            process.kill()
+    return await process.wait(), output.decode()
+
+
+async def gongyue(
+    code: Path, services: Sequence[Service], *arguments: str | Path
+) -> tuple[int, str]:
+    """Run the release's command ``gongyue`` on the databases of ``services``."""
+    return await python_in(code, "-m", "deploy.cli", *arguments, **database_urls(services))
+
+
+@asynccontextmanager
+async def serving_release(
+    code: Path,
+    services: Sequence[Service],
+    issuer: DevelopmentIssuer,
+    broker: str | None = None,
+) -> AsyncIterator[httpx.AsyncClient]:
+    """A client of the release's services on the databases of ``services``. Without a ``broker``, only their APIs run."""
+    own = {"GONGYUE_ISSUER": OWN_ISSUER, "GONGYUE_PUBLIC_URL": SUITE.public_url}
+    parts = ("--parts", "api,relay,consumer,timers" if broker else "api")
+    async with served_keys(issuer) as keys, AsyncExitStack() as stack:
+        processes, ports = [], {}
+        for service in services:
+            log = code / f"{service.name}.log"
+            process = ServiceProcess(
+                service, keys, broker or NO_BROKER, *parts, settings=own, log=log
+            )
+            process.folder, process.probe = code, "/livez"
+            stack.push_async_exit(process)
+            processes.append(process)
+            ports |= dict.fromkeys([*service.paths, service.name], process.port)
+        await asyncio.gather(*(process.start() for process in processes))
+        yield await stack.enter_async_context(
+            httpx.AsyncClient(transport=ByPath(ports), base_url=SUITE.public_url, timeout=60)
+        )

@@ -1,0 +1,69 @@
+"""On the data of a release, today's code answers every GET request as that release does."""
+
+import asyncio
+from collections.abc import Sequence
+from dataclasses import replace
+
+import pytest
+from pydantic import SecretStr
+
+from deploy.declared import services
+from deploy.issuer import DevelopmentIssuer
+from shared.service import Part, Service
+from shared.settings import OWN_ISSUER
+from tests.e2e.released.comparing import differences
+from tests.e2e.released.differences import unexplained
+from tests.e2e.released.programs import gongyue, serving_release
+from tests.e2e.released.reading import JSON, get_routes, headers_by_role, read_all
+from tests.integration.deploy.backups.test_released_backups import reopened
+from tests.released.surface import FOLDER
+from tests.support.postgres import TestPostgres
+from tests.support.releases import RELEASED
+from tests.support.world import running_world
+
+pytestmark = pytest.mark.timeout(900)
+
+CSV_OR_ANYTHING = {"Accept": "text/csv, */*"}
+
+
+def on_empty_databases(postgres: TestPostgres) -> Sequence[Service]:
+    def with_database(service: Service) -> Service:
+        url = SecretStr(postgres.clone("without_tables", lambda _url: None))
+        return replace(service, settings=service.settings.model_copy(update={"database_url": url}))
+
+    return [with_database(service) for service in services()]
+
+
+@pytest.mark.parametrize("commit", RELEASED)
+async def test_each_role_reads_the_same_values_as_in_the_release(commit, code_of, postgres):
+    """Only the APIs run, so that no timer changes the data."""
+    backup, code = FOLDER / f"{commit}.zip", code_of(commit)
+    theirs = await asyncio.to_thread(on_empty_databases, postgres)
+    other_keys = [] if commit == RELEASED[0] else ["--other-keys"]
+    (status, output), ours = await asyncio.gather(
+        gongyue(code, theirs, "restore", backup, *other_keys),
+        asyncio.to_thread(reopened, postgres, backup),
+    )
+    assert status == 0, output
+    issuer = DevelopmentIssuer(None, issuer=OWN_ISSUER, environment="development")
+    found, answered = set(), set()
+    async with (
+        serving_release(code, theirs, issuer) as release,
+        running_world(ours, parts={Part.API}, issuer=issuer) as today,
+    ):
+        async for read in read_all(release, commit, headers_by_role(issuer, backup)):
+            new = await today.http.get(read.url, headers=read.headers)
+            found |= {
+                f"{read.route} {one} ({read.role})" for one in differences(read.response, new)
+            }
+            if read.response.is_success and read.route not in answered:
+                answered.add(read.route)
+                if read.response.headers.get("content-type") == JSON:
+                    headers = {**read.headers, **CSV_OR_ANYTHING}
+                    pair = [
+                        await http.get(read.url, headers=headers) for http in (release, today.http)
+                    ]
+                    found |= {f"{read.route} {one}" for one in differences(*pair)}
+    found |= {f"{route} has no data" for route in get_routes(commit).keys() - answered}
+    left = unexplained("answers", commit, found)
+    assert not left, "\n".join(left)

@@ -1,0 +1,118 @@
+"""An association goes back to each release with all its data: it reads, writes, makes a backup, and upgrades again."""
+
+import asyncio
+from pathlib import Path
+
+import httpx
+import pytest
+
+from deploy.backups.archive import backup
+from deploy.demo.caller import Caller, path_of
+from deploy.issuer import DevelopmentIssuer
+from deploy.trial.suite import stored
+from shared.kernel.actor import Role
+from shared.settings import OWN_ISSUER
+from tests.e2e.released.differences import unexplained
+from tests.e2e.released.programs import gongyue, serving_release
+from tests.e2e.released.reading import headers_by_role, read_all
+from tests.e2e.test_rollback import UNSETTLED
+from tests.integration.deploy.backups.test_released_backups import (
+    NO_WEBHOOKS,
+    Saved,
+    go_on,
+    lost_from,
+    reopened,
+)
+from tests.integration.membership.office import Unit, an_application
+from tests.support.eventually import eventually
+from tests.support.example import copy_example, remove_server
+from tests.support.releases import RELEASED
+from tests.support.topology import fresh_topology
+from tests.support.world import World, running_world
+
+pytestmark = [pytest.mark.rabbit, pytest.mark.timeout(600)]
+
+CIRCULAR = {
+    "category": "policy",
+    "title": {"zh": "回退期间的通知"},
+    "body": {"zh": "请知悉。"},
+    "audience": {"kind": "all"},
+}
+
+
+@pytest.fixture(scope="module")
+def example(tmp_path_factory) -> Path:
+    """A backup of today's example association."""
+    folder = tmp_path_factory.mktemp("going_back")
+    copy_example(folder / "data", tmp_path_factory)
+    with stored(folder / "data") as services:
+        asyncio.run(backup(folder / "today.zip", services))
+    remove_server(folder / "data")
+    return folder / "today.zip"
+
+
+async def has_sent_all_events(world: World) -> bool:
+    for service in world.apps:
+        async with world.database(service).read() as reading:
+            if await reading.value(UNSETTLED):
+                return False
+    return True
+
+
+async def write(http: httpx.AsyncClient, issuer: DevelopmentIssuer, member: str) -> list[str]:
+    """Change something in each service. Returns paths that the legal representative of ``member`` can read."""
+
+    def as_(sub: str, *roles: Role) -> Caller:
+        return Caller(http, issuer.token(sub=sub, roles=roles))
+
+    unit, secretary = as_(f"dev:{member}"), as_("dev:secretary", Role.SECRETARY)
+    applicant = Unit(1, "回退期间加入的公司")
+    body = an_application(applicant)
+    application = await as_(applicant.liaison).post("/v1/applications", body, expect=201)
+    await as_("dev:registrar", Role.REGISTRAR).act(application, "approval")
+    signer = body["legal_representative_subject"]["sub"]
+    joined = (await as_(signer).post(f"{path_of(application)}/instrument"))["member_id"]
+
+    async def file_dispute() -> str | None:
+        answer = await unit.ask("POST", "/v1/disputes", {"parties": [joined], "text": "争议。"})
+        return path_of(answer.json()) if answer.is_success else None
+
+    dispute = await eventually(file_dispute)  # once the event about the new member has arrived
+    circular = await secretary.post("/v1/circulars", CIRCULAR, expect=201)
+    await secretary.act(circular, "issue")
+    draft = {
+        "base_version": (await unit.get("/v1/convention/versions"))["items"][0]["version"],
+        "changes": [{"kind": "replace", "id": "art_5", "texts": {"zh": "回退期间的新条文。"}}],
+        "title": {"zh": "修改第五条"},
+        "reasons": {"zh": "更为清楚。"},
+    }
+    proposal = await unit.post("/v1/proposals", draft, expect=201)
+    return [f"/v1/members/{joined}", dispute, path_of(circular), path_of(proposal)]
+
+
+@pytest.mark.parametrize("commit", RELEASED)
+async def test_the_example_association_goes_back_and_upgrades_again(
+    commit, example, code_of, postgres, rabbit, tmp_path
+):
+    code, file = code_of(commit), tmp_path / f"made_by_{commit}.zip"
+    services = await asyncio.to_thread(reopened, postgres, example)
+    issuer = DevelopmentIssuer(None, issuer=OWN_ISSUER, environment="development")
+    member = Saved(example).unit_with_webhooks()
+    async with running_world(services, parts=NO_WEBHOOKS, issuer=issuer) as today:
+        await eventually(lambda: has_sent_all_events(today))  # as docs/operating.md asks
+    await fresh_topology(rabbit.url, [service.name for service in services])
+    async with serving_release(code, services, issuer, rabbit.url) as release:
+        reads = read_all(release, commit, headers_by_role(issuer, example))
+        failed = [read.route async for read in reads if read.response.is_server_error]
+        written = await write(release, issuer, member)
+    assert unexplained("going_back", commit, failed) == []
+    status, output = await gongyue(code, services, "backup", file)
+    assert status == 0, output
+
+    for service in await asyncio.to_thread(reopened, postgres, file):
+        assert await lost_from(file, service) == [], service.name
+    async with running_world(services, parts=NO_WEBHOOKS, issuer=issuer) as today:
+        unit = today.caller(f"dev:{member}", member=member)
+        for path in written:
+            await unit.get(path)
+        await go_on(today, unit)

@@ -1,0 +1,68 @@
+"""A released operation gets no new 4xx code, unless ``new_errors.yaml`` says why old clients are safe from it."""
+
+import json
+import re
+from collections import defaultdict
+from copy import deepcopy
+
+import yaml
+
+from tests.released.surface import FOLDER, RELEASES
+from tests.support.documented import openapi_documents
+
+CODE = re.compile(r"^- `(\w+)`", re.MULTILINE)
+EXPLAINED = {
+    code: operations
+    for entry in yaml.safe_load((FOLDER / "new_errors.yaml").read_bytes())["reasons"]
+    for code, operations in entry["codes"].items()
+    if entry["reason"]
+}
+
+
+def codes_in(document):
+    """The 4xx codes of each operation, by its id."""
+    return {
+        operation["operationId"]: {
+            code
+            for status, response in operation["responses"].items()
+            if status.startswith("4")
+            for code in CODE.findall(response["description"])
+        }
+        for operations in document["paths"].values()
+        for operation in operations.values()
+    }
+
+
+def new_codes(documents):
+    """Each code that some release did not list, with those operations."""
+    found = defaultdict(set)
+    for service, document in documents.items():
+        today = codes_in(document)
+        for commit in RELEASES:
+            released = json.loads((FOLDER / commit / f"openapi-{service}.json").read_bytes())
+            for operation, codes in codes_in(released).items():
+                for code in today[operation] - codes:
+                    found[code].add(operation)
+    return found
+
+
+def unexplained(documents):
+    return sorted(
+        f"{operation}: {code}"
+        for code, operations in new_codes(documents).items()
+        if EXPLAINED.get(code) != "all"
+        for operation in operations.difference(EXPLAINED.get(code, ()))
+    )
+
+
+def test_each_new_error_of_a_released_operation_has_a_reason():
+    assert unexplained(openapi_documents()) == []
+    assert EXPLAINED.keys() == new_codes(openapi_documents()).keys(), "delete what is unused"
+
+
+def test_a_known_code_on_another_operation_is_found():
+    document = deepcopy(openapi_documents()["membership"])
+    document["paths"]["/v1/applications"]["post"]["responses"]["409"] = {
+        "description": "- `name_taken`: Another unit has this name"
+    }
+    assert unexplained({"membership": document}) == ["submit_application: name_taken"]
