@@ -132,7 +132,7 @@ async def read_next(api: Api, item: Item | None) -> list[Duty]:
         steps.append(of_object(item, "duty.ending", ("second_registrar",)))
     if item.get("object") == "circular" and item["status"] == "issued" and item["acknowledge_by"]:
         asked = of_object(item, "circular.acknowledgement_term", ("member",))
-        steps.append(replace(asked, due_on=item["acknowledge_by"]["on"]))
+        steps.append(replace(asked, due_on=item["acknowledge_by"]))
     return steps
 
 

@@ -275,3 +275,23 @@ async def test_a_service_that_is_away_hides_only_its_own_duties(suite: Suite) ->
             assert "may be incomplete" in page
         assert "Nothing waits" not in await home_without(suite, unit, ".")
         assert "may be incomplete" not in await Reader.of_unit(suite, unit).text("/")
+
+
+async def test_the_page_after_sending_a_circular_or_a_reminder_names_the_deadline(
+    suite: Suite,
+) -> None:
+    await with_convention(suite)
+    async with association(suite, 2) as story:
+        secretary = Reader(suite, "dev:secretary", Role.SECRETARY)
+        year = int((await secretary.api.get("/v1/amendments-agenda"))["until"][:4])
+        draft = {
+            "category": "regulation",
+            "title": {"zh": "请执行。"},
+            "body": {"zh": "请执行。"},
+            "audience": {"kind": "members", "members": story.units},
+            "acknowledge_by": f"{year + 1}-01-01",
+        }
+        circular = page_of(await secretary.api.post("/v1/circulars", draft, expect=201))
+        for action in ("issue", "reminder"):
+            said = await secretary.done(circular, f"POST {circular[1:]}/{action}", etag="*")
+            assert f"1 January {year + 1}" in said
