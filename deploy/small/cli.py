@@ -48,8 +48,7 @@ Topic = StrEnum("Topic", list(CHANGES))  # type: ignore[misc]
 def install() -> None:
     """Ask what is not known yet, and start. Each answer is kept at once, so that a broken connection loses none."""
     settings.write({"SERVER_ID": secrets.token_hex(8), **settings.read(SERVER)}, SERVER)
-    if not settings.read():  # a second run on an existing installation must not add it
-        settings.write({settings.SIGN_IN_ORIGINS: "none"})
+    settings.write(settings.closed_if_new(settings.read()))
     for file, name, question in FIRST_QUESTIONS:
         if name not in settings.read(file):
             settings.write({**settings.read(file), **question(settings.read(file))}, file)

@@ -101,6 +101,12 @@ def completed(settings: Mapping[str, str]) -> dict[str, str]:
     return {**ours, **settings}
 
 
+def closed_if_new(settings: Mapping[str, str]) -> dict[str, str]:
+    """``settings`` with sign-in closed to other sites, if the installation has no keys yet. An older one may rely on the fallback."""
+    is_new = settings.keys().isdisjoint(DRAWN_KEYS)
+    return {SIGN_IN_ORIGINS: "none", **settings} if is_new else dict(settings)
+
+
 def database_of(service: str) -> str:
     """The name of the database of a service, and of its user."""
     return f"gongyue_{service}"

@@ -98,6 +98,13 @@ def test_a_new_server_takes_over_keys_and_officers_but_nothing_of_the_old_machin
     }
 
 
+def test_only_a_new_installation_closes_sign_in_to_other_sites():
+    prepared = {"GONGYUE_ZONE": "Europe/Berlin"}
+    assert settings.closed_if_new(prepared) == {**prepared, settings.SIGN_IN_ORIGINS: "none"}
+    installed = settings.completed(prepared)
+    assert settings.closed_if_new(installed) == installed
+
+
 def test_other_sites_still_sign_people_in_after_a_move_to_a_new_server():
     here, saved = {settings.SIGN_IN_ORIGINS: "none"}, {"GONGYUE_ALLOWED_ORIGINS": "https://a.cn"}
     assert settings.SIGN_IN_ORIGINS not in settings.taken_over(here, saved)
