@@ -13,6 +13,9 @@ ATOM = "{http://www.w3.org/2005/Atom}"
 KEYS = ("id", "key", "type", "name")
 """The fields by which items are matched if a list has another length."""
 
+UNORDERED = {"participants": ("capacity", "member_id", "subject"), "deadlines": ("rule",)}
+"""Lists whose order depends on the query plan if items have the same time, and the fields by which they are sorted here."""
+
 SAME_MOMENT = timedelta(seconds=30)
 """Some fields are relative to the time of the request."""
 
@@ -62,6 +65,10 @@ def _of_values(old: Any, new: Any, path: str) -> Iterator[str]:
 
 
 def _of_lists(old: list[Any], new: list[Any], path: str) -> Iterator[str]:
+    if fields := UNORDERED.get(path.rpartition(".")[2]):
+        old, new = (
+            sorted(one, key=lambda item: str([item.get(f) for f in fields])) for one in (old, new)
+        )
     if all(isinstance(item, str) for item in (*old, *new)):  # such as the allowed actions
         yield from (f"{path}: {item} is gone" for item in old if item not in new)
     elif len(old) == len(new):

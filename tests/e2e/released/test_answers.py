@@ -3,6 +3,9 @@
 import asyncio
 from collections.abc import Sequence
 from dataclasses import replace
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+from zipfile import ZipFile
 
 import pytest
 from pydantic import SecretStr
@@ -17,7 +20,7 @@ from tests.e2e.released.programs import gongyue, serving_release
 from tests.e2e.released.reading import JSON, get_routes, headers_by_role, read_all
 from tests.integration.deploy.backups.test_released_backups import reopened
 from tests.released.surface import FOLDER
-from tests.support.postgres import TestPostgres
+from tests.support.postgres import TestPostgres, connected
 from tests.support.releases import RELEASED
 from tests.support.world import running_world
 
@@ -34,6 +37,17 @@ def on_empty_databases(postgres: TestPostgres) -> Sequence[Service]:
     return [with_database(service) for service in services()]
 
 
+async def rewind_clocks(restored: Sequence[Service], backup: Path) -> None:
+    """Set the test clocks to the time of the backup, so that the responses do not depend on the day of the test run."""
+    with ZipFile(backup) as archive:
+        made_at = datetime(*archive.getinfo("revisions.json").date_time, tzinfo=UTC)
+    age = None
+    for service in restored:
+        async with connected(service.settings.database_url.get_secret_value()) as db:
+            age = age or await db.fetchval("SELECT now()") - made_at - timedelta(minutes=1)
+            await db.execute("UPDATE test_clock SET advance = advance - $1::interval", age)
+
+
 @pytest.mark.parametrize("commit", RELEASED)
 async def test_each_role_reads_the_same_values_as_in_the_release(commit, code_of, postgres):
     """Only the APIs run, so that no timer changes the data."""
@@ -45,6 +59,7 @@ async def test_each_role_reads_the_same_values_as_in_the_release(commit, code_of
         asyncio.to_thread(reopened, postgres, backup),
     )
     assert status == 0, output
+    await rewind_clocks([*theirs, *ours], backup)
     issuer = DevelopmentIssuer(None, issuer=OWN_ISSUER, environment="development")
     found, answered = set(), set()
     async with (
