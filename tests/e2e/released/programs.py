@@ -32,7 +32,7 @@ async def python_in(code: Path, *arguments: str | Path, **settings: str) -> tupl
         sys.executable,
         *arguments,
         cwd=code,
-        env={"PATH": os.environ["PATH"], "COLUMNS": "200", **settings},  # noqa: TID251
+        env={"PATH": os.environ["PATH"], "COLUMNS": "200", **settings},  # noqa: TID251 - the search path
         stdout=asyncio.subprocess.PIPE,
         stderr=asyncio.subprocess.STDOUT,
     )
