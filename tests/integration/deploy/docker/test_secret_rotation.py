@@ -63,7 +63,7 @@ def run(checkout: Path) -> Iterator[Run]:
 def drawn(folder: Path) -> set[str]:
     """The secrets that ``make-env`` draws."""
     make_env(folder / "drawn")
-    return dotenv_values(folder / "drawn").keys() - {"COMPOSE_PROFILES"}
+    return dotenv_values(folder / "drawn").keys() - {"COMPOSE_PROFILES", "GONGYUE_SIGN_IN_ORIGINS"}
 
 
 def test_the_manual_has_a_row_for_every_secret(tmp_path: Path) -> None:
