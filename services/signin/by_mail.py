@@ -5,7 +5,6 @@ Rights are kept elsewhere: mandates on the register, and officers in the members
 
 import asyncio
 import time
-import unicodedata
 from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
@@ -41,6 +40,7 @@ from services.signin.systems import Systems
 from shared.http.head import HeadMiddleware
 from shared.kernel.addresses import is_mail_address
 from shared.kernel.headers import network_of
+from shared.kernel.text import normal_form
 from shared.logs import get_logger
 from shared.mail import fault_of, reason_of
 from shared.settings import SuiteSettings, officers_in
@@ -166,7 +166,7 @@ class SignInByMail(Provider):
             return await self._take_number(request, attempt, str(number), is_new_phone=is_new_phone)
         if code is not None:
             return await self._take_code(attempt, str(code), address)
-        address = unicodedata.normalize("NFKC", address).strip().lower()
+        address = normal_form("NFKC", address).strip().lower()
         return await self._send_code(request, attempt, address)
 
     async def _take_code(self, attempt: str, code: str, address: str) -> str | Response:

@@ -5,13 +5,13 @@ They are in the memory of one process: after a restart, people ask for new ones.
 
 import secrets
 import time
-import unicodedata
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from itertools import takewhile
 
 from shared.http.throttling import Limits
 from shared.kernel.errors import TooOften
+from shared.kernel.text import normal_form
 
 DIGITS = 8
 """With the limits below, somebody who guesses all year finds a code with a chance of 1 in 95."""
@@ -44,7 +44,7 @@ class CodeOver(Exception):
 
 def digits_in(typed: str) -> str:
     """The digits, also of a Chinese keyboard, without spaces and hyphens."""
-    return "".join(filter(str.isdecimal, unicodedata.normalize("NFKC", typed)))
+    return "".join(filter(str.isdecimal, normal_form("NFKC", typed)))
 
 
 @dataclass

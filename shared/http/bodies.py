@@ -3,6 +3,7 @@
 import asyncio
 import codecs
 import hashlib
+import io
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
@@ -15,6 +16,7 @@ from fastapi.exceptions import RequestValidationError
 from starlette.types import Receive, Scope
 
 from shared.db.files import Upload
+from shared.http.large_bodies import cut_invalid_lists
 from shared.http.problems import BodyTooLarge, BodyTooSlow, MediaTypeUnsupported
 from shared.http.strict import MAX_ITEMS, parse_json
 from shared.kernel.headers import JSON, allows_utf8, media_type_in
@@ -55,11 +57,12 @@ LARGE_JSON = BodyRule(LARGE_BODY_BYTES)
 class LimitedRequest(Request):
     """A request with limits on the size and the transfer time of its body. JSON is parsed by ``parse_json``.
 
-    Windows programs begin it with a byte order mark, which is left out.
+    Windows programs begin it with a byte order mark, which is left out. ``model``: the type of the JSON body, or None.
     """
 
-    def __init__(self, scope: Scope, receive: Receive, rule: BodyRule) -> None:
+    def __init__(self, scope: Scope, receive: Receive, rule: BodyRule, model: Any = None) -> None:
         super().__init__(scope, receive)
+        self._model = model
         self._limit, self._items = rule.limit, rule.items
         self._bytes: bytes | None = None
         self._values: list[Any] = []  # the parsed body, which can be None
@@ -67,14 +70,28 @@ class LimitedRequest(Request):
 
     async def body(self) -> bytes:
         if self._bytes is None:
-            self._bytes = b"".join([chunk async for chunk in self._chunks()])
+            buffer = io.BytesIO()  # joining a list of chunks would hold the body twice
+            async for chunk in self._chunks():
+                buffer.write(chunk)
+            self._bytes = buffer.getvalue()
         return self._bytes
 
     async def json(self) -> Any:
         if not self._values:
             body = (await self.body()).removeprefix(codecs.BOM_UTF8)
-            self._values.append(parse_json(body, max_items=self._items))
+            is_large = len(body) > BODY_BYTES
+            self._values.append(
+                await asyncio.to_thread(self._parse_large, body) if is_large else self._parse(body)
+            )
         return self._values[0]
+
+    def _parse(self, body: bytes) -> object:
+        return parse_json(body, max_items=self._items)
+
+    def _parse_large(self, body: bytes) -> object:
+        given = self._parse(body)
+        cut_invalid_lists(self._model, given)
+        return given
 
     async def spool(self) -> Upload:
         """Write the body to a temporary file. Use it for large uploads."""
@@ -115,11 +132,9 @@ class LimitedRequest(Request):
 
 
 @asynccontextmanager
-async def read_body(
-    request: Request, rule: BodyRule, *, has_model: bool
-) -> AsyncIterator[LimitedRequest]:
-    """The request with its body, which was read and checked. ``has_model``: the handler has a parameter for it."""
-    read = LimitedRequest(request.scope, request.receive, rule)
+async def read_body(request: Request, rule: BodyRule, model: Any) -> AsyncIterator[LimitedRequest]:
+    """The request with its body, which was read and checked. ``model``: the type of the handler's parameter for it, or None."""
+    read = LimitedRequest(request.scope, request.receive, rule, model)
     if rule.spooled:
         upload = read.state.upload = await read.spool()
         with upload.file:
@@ -131,7 +146,7 @@ async def read_body(
         check_media_type(read, rule)
         if rule.is_json:
             given = await read.json()  # here, because FastAPI turns its exceptions into a plain 400
-            read.ignored = "" if has_model else ignored_fields(given)
+            read.ignored = "" if model else ignored_fields(given)
     yield read
 
 

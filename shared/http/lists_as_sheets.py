@@ -4,6 +4,7 @@ import asyncio
 import json
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from functools import cache
 from pathlib import Path
 from types import NoneType, UnionType
 from typing import Annotated, Any, Union, get_args, get_origin
@@ -11,7 +12,7 @@ from typing import Annotated, Any, Union, get_args, get_origin
 from fastapi import Request, Response
 from pydantic import BaseModel
 
-from shared.http.faults import Handle
+from shared.http.faults import Handle, fields_of
 from shared.http.spreadsheet import CSV, XLSX, as_csv, as_xlsx
 from shared.kernel.headers import JSON, preferred
 
@@ -89,8 +90,8 @@ def _table(
     A table has all columns of ``view``, after those of its rows. One with ``first`` columns keeps to those of its rows: it
     can be imported again, and an empty column would erase what the caller may not see.
     """
-    rows = [dict(_cells(item)) for item in json.loads(page)["items"]]
-    blanks = [dict(_cells(_blank(view, depth) or {})) for depth in range(DEEPEST + 1)]
+    rows = [dict(_cells(item, view)) for item in json.loads(page)["items"]]
+    blanks = [dict(_cells(_blank(view, depth) or {}, view)) for depth in range(DEEPEST + 1)]
     shapes = rows if rows and first else [*rows, *blanks]
     found = list(dict.fromkeys(name for row in shapes for name in row))
     if released:
@@ -120,29 +121,49 @@ def _blank(kind: Any, depth: int) -> dict[str, Any] | None:
     return None
 
 
-def _cells(item: Mapping[str, Any], above: str = "") -> Iterator[tuple[str, object]]:
-    """The columns of an item. Those of an inner object have its name before theirs, but for contacts."""
+def _cells(item: Mapping[str, Any], kind: Any, above: str = "") -> Iterator[tuple[str, object]]:
+    """The columns of an item of the type ``kind``. Those of an inner object have its name before theirs, but for contacts.
+
+    Only the fields of views have special names. The keys of a plain dict can be chosen by users, as in a reply.
+    """
+    fields = _fields_by_key(kind)
     for name, value in item.items():
-        if name in FOR_PROGRAMS:
+        field, inner = ("", kind) if fields is None else (name, fields.get(name))
+        if field in FOR_PROGRAMS:
             continue
         if isinstance(value, dict):
-            yield from _cells(value, "" if name == "contact" else f"{above}{name}_")
-        elif name not in ("contact", "extras"):  # who cannot see them gets no column
-            yield f"{above}{name}", f"{VERSION_MARK}{value}" if name == "version" else _cell(value)
+            yield from _cells(value, inner, "" if field == "contact" else f"{above}{name}_")
+        elif field == "version":
+            yield f"{above}{name}", f"{VERSION_MARK}{value}"
+        elif field not in ("contact", "extras"):  # who cannot see them gets no column
+            yield f"{above}{name}", _cell(value, inner)
 
 
-def _cell(value: object) -> object:
+@cache
+def _fields_by_key(kind: Any) -> Mapping[str, Any] | None:
+    """The types of the fields of a view. None for a plain dict, or a list of them."""
+    if _has_dict(kind):
+        return None
+    return {field.alias or name: field.annotation for name, field in fields_of(kind).items()}
+
+
+def _has_dict(kind: Any) -> bool:
+    return get_origin(kind) in (dict, Mapping) or any(map(_has_dict, get_args(kind)))
+
+
+def _cell(value: object, kind: Any) -> object:
     if isinstance(value, str):
-        return _INSTANT.sub(r"\1 \2+00:00", value)
+        instant = _INSTANT.fullmatch(value)
+        return f"{instant[1]} {instant[2]}+00:00" if instant else value
     if not isinstance(value, list):
         return value
-    parts = [_line(one) for one in value]
+    parts = [_line(one, kind) for one in value]
     return ("; " if any(" " in part for part in parts) else " ").join(parts)
 
 
-def _line(value: object) -> str:
+def _line(value: object, kind: Any) -> str:
     """One part of a cell with several."""
     if isinstance(value, dict):
-        cells = (str(cell) for _, cell in _cells(value) if cell not in (None, ""))
+        cells = (str(cell) for _, cell in _cells(value, kind) if cell not in (None, ""))
         return " ".join(cells)
-    return str(_cell(value))
+    return str(_cell(value, kind))

@@ -4,14 +4,17 @@ import csv
 import io
 from collections.abc import Iterable, Mapping, Sequence
 from decimal import Decimal
+from itertools import chain
 from typing import Any
 
 from shared.kernel.formulas import FORMULA_STARTS
+from shared.kernel.text import clean_text
 
 CSV = "text/csv"
 XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 MOST_CHARACTERS = 32_767
 """The longest text that a cell of a workbook can have."""
+LONGEST_SHEET_NAME = 31
 TEXT_FORMAT = "@"
 WIDTH = 24
 SHORTENED = "… [shortened: the CSV file has the whole text]"
@@ -29,13 +32,12 @@ def as_csv(columns: Sequence[str], rows: Iterable[Iterable[object]]) -> str:
     """A CSV file with a header. Cells that would run as a formula begin with an apostrophe."""
     out = io.StringIO()
     writer = csv.writer(out)
-    writer.writerow(columns)
-    writer.writerows([_without_formula(cell) for cell in row] for row in rows)
+    writer.writerows([_without_formula(cell) for cell in row] for row in chain([columns], rows))
     return out.getvalue()
 
 
 def _without_formula(cell: object) -> str:
-    text = "" if cell is None else str(cell)
+    text = "" if cell is None else clean_text(str(cell), keep_spaces=True)
     return f"'{text}" if text[:1] in FORMULA_STARTS else text
 
 
@@ -49,30 +51,28 @@ def as_workbook(sheets: Mapping[str, Table], wide: int = 0, width: int = WIDTH) 
 
     ``wide``: the number of columns for people: wide enough to be read, and text for what they type, too.
     """
-    from openpyxl import Workbook  # noqa: PLC0415 - loaded only by a process that writes a workbook
-    from openpyxl.cell import WriteOnlyCell  # noqa: PLC0415
-    from openpyxl.cell.cell import ILLEGAL_CHARACTERS_RE  # noqa: PLC0415
-    from openpyxl.utils import get_column_letter  # noqa: PLC0415
+    from xlsxwriter import Workbook  # noqa: PLC0415 - loaded only by a process that writes a workbook
 
-    book = Workbook(write_only=True)
-
-    def cell(sheet: Any, value: object) -> object:
-        if value is None or value == "" or type(value) in (int, Decimal):
-            return value
-        text = ILLEGAL_CHARACTERS_RE.sub("", str(value))
-        if len(text) > MOST_CHARACTERS:
-            text = text[: MOST_CHARACTERS - len(SHORTENED)] + SHORTENED
-        made = WriteOnlyCell(sheet, text)
-        made.data_type, made.number_format = "s", TEXT_FORMAT
-        return made
-
-    for name, (columns, rows) in sheets.items():
-        sheet = book.create_sheet(name)
-        for place in range(1, wide + 1):
-            column = sheet.column_dimensions[get_column_letter(place)]
-            column.number_format, column.width = TEXT_FORMAT, width
-        for row in (columns, *rows):
-            sheet.append([cell(sheet, value) for value in row])
     out = io.BytesIO()
-    book.save(out)
+    with Workbook(out, {"in_memory": True}) as book:
+        as_text = book.add_format({"num_format": TEXT_FORMAT})
+        as_number = book.add_format()  # without a format, a number would get that of its column
+        for name, (columns, rows) in sheets.items():
+            sheet = book.add_worksheet(name[:LONGEST_SHEET_NAME])
+            if wide:
+                sheet.set_column(0, wide - 1, width, as_text)
+            for line, row in enumerate(chain([columns], rows)):
+                for place, value in enumerate(row):
+                    if type(value) in (int, Decimal):
+                        sheet.write_number(line, place, value, as_number)
+                    elif value is not None and (text := _cell_text(str(value))):
+                        sheet.write_string(line, place, text, as_text)
     return out.getvalue()
+
+
+def _cell_text(value: str) -> str:
+    text = clean_text(value, keep_spaces=True)
+    units = text.encode("utf-16-le")  # Excel counts in UTF-16
+    if len(units) <= 2 * MOST_CHARACTERS:
+        return text
+    return units[: 2 * (MOST_CHARACTERS - len(SHORTENED))].decode("utf-16-le", "ignore") + SHORTENED

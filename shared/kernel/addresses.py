@@ -1,9 +1,8 @@
 """The format of email addresses. Request bodies, imported lists and the founding of the convention all use it."""
 
 import re
-from unicodedata import normalize
 
-from shared.kernel.names import without_unseen
+from shared.kernel.text import clean_text, normal_form
 
 MOST_CHARACTERS = 254
 MOST_BEFORE_AT = 64
@@ -24,7 +23,7 @@ _WHOLE = re.compile(ADDRESS)
 
 def address_in(text: str) -> str:
     """``text`` without spaces around it and invisible characters, and with ASCII letters instead of full-width ones."""
-    return normalize("NFKC", without_unseen(text)).strip()
+    return normal_form("NFKC", clean_text(text)).strip()
 
 
 def is_mail_address(text: str) -> bool:

@@ -60,14 +60,14 @@ class FromAbove(str):
 def names_a_unit(cells: Sequence[str]) -> bool:
     """Whether a cell is an e-mail address or looks like an identifier, even a mistyped one."""
     return any(
-        re.fullmatch(_CODE, normalised(cell[:LONGEST])) or is_mail_address(address_in(cell))
-        for cell in cells
+        re.fullmatch(_CODE, normalised(cell)) or is_mail_address(address_in(cell))
+        for cell in (cell[:LONGEST] for cell in cells)
     )
 
 
 def repeats(cells: Sequence[str], header: Sequence[str]) -> bool:
     """Whether ``cells`` are the column names again, in the same order."""
-    pairs = [(cell, name) for cell, name in zip(cells, header, strict=False) if cell.strip()]
+    pairs = [(c[:LONGEST], n[:LONGEST]) for c, n in zip(cells, header, strict=False) if c.strip()]
     return len(pairs) > 1 and all(
         comparable(cell) == comparable(name) or meaning_of(cell) == meaning_of(name) != ""
         for cell, name in pairs

@@ -5,36 +5,23 @@ import unicodedata
 from collections.abc import Iterator
 
 from shared.kernel.formulas import FORMULA_STARTS
-from shared.kernel.text import is_unseen
+from shared.kernel.text import clean_text, is_unseen, normal_form
 
 MOST_CHARACTERS = 200
 MOST_MARKS_IN_A_ROW = 3
 
 BRACKETS = ("Ps", "Pe")
-_UNPRINTABLE = re.compile(
-    "[\x00-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ud800-\udfff]"
-)
-
-
-_DIRECTION_MARKS = "\u061c\u200e\u200f\u202a\u202b\u202c\u202d"
-_SEEN_AS_NOTHING = dict.fromkeys(
-    map(ord, f"\u00ad\u180e\u200b\u200c\u200d\u2060\ufeff{_DIRECTION_MARKS}")
-)
+_UNPRINTABLE = re.compile("[\x00-\x1f\x7f-\x9f\u2028\u2029\u202e\ud800-\udfff]")
 _DASHES = dict.fromkeys([*range(0x2010, 0x2016), 0x2043, 0x2212, 0x2500], "-")
-_SEEN_AS_SPACE = dict.fromkeys([0xA0, *range(0x2000, 0x200B), 0x202F, 0x205F], " ")
-
-
-def without_unseen(text: str) -> str:
-    """``text`` without the invisible characters that are copied from web pages, and with usual spaces."""
-    return text.translate(_SEEN_AS_NOTHING | _SEEN_AS_SPACE)
 
 
 def retyped(text: str) -> str:
     """A copied identifier or day as somebody would type it: with plain letters, digits and hyphens, and nothing invisible."""
     if text.isascii() and text.isprintable():
         return text
-    seen = "".join(c for c in text if c.isspace() or not is_unseen(c))
-    return unicodedata.normalize("NFKC", seen).translate(_DASHES)
+    seen = clean_text(text, keep_spaces=True)
+    seen = seen.translate({ord(c): None for c in set(seen) if is_unseen(c) and not c.isspace()})
+    return normal_form("NFKC", seen).translate(_DASHES)
 
 
 def composed(text: str) -> str:
@@ -42,12 +29,12 @@ def composed(text: str) -> str:
 
     Control characters stay, because they are refused.
     """
-    return unicodedata.normalize("NFC", without_unseen(text).strip())
+    return normal_form("NFC", clean_text(text).strip())
 
 
 def comparable(name: str) -> str:
     """The form in which names are compared: without case, full width, spaces, brackets and invisible characters."""
-    plain = unicodedata.normalize("NFKC", without_unseen(name)).casefold()
+    plain = normal_form("NFKC", clean_text(name)).casefold()
     return "".join(c for c in plain if not c.isspace() and unicodedata.category(c) not in BRACKETS)
 
 

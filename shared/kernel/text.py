@@ -1,8 +1,8 @@
-"""Texts in Chinese and English, a test for invisible characters, shortening, and the paragraphs of an article."""
+"""Texts in Chinese and English, cleaning and normalizing of user input, shortening, and the paragraphs of an article."""
 
 import re
 from typing import Final, Literal, NamedTuple
-from unicodedata import category
+from unicodedata import category, normalize
 
 Language = Literal["zh", "en"]
 
@@ -31,6 +31,74 @@ _UNSEEN: Final = frozenset(_FILLERS) | {chr(point) for point in _VARIATION_SELEC
 def is_unseen(character: str) -> bool:
     """Whether ``character`` is invisible, for example a control, bidi or zero-width character."""
     return category(character) in _UNSEEN_KINDS or character in _UNSEEN
+
+
+IGNORABLE: Final = "".join(
+    map(
+        chr,
+        (
+            *(
+                0xAD,
+                0x34F,
+                0x180E,
+                0xFEFF,
+                *range(0x200B, 0x200E),
+                *range(0x2060, 0x2065),
+            ),  # no width
+            *(0x61C, 0x200E, 0x200F, *range(0x202A, 0x202E), *range(0x2066, 0x206A)),  # direction
+            *range(0xFE00, 0xFE10),  # variation selectors, as in emoji
+            *range(0xFDD0, 0xFDF0),  # noncharacters, which XML partly forbids
+            *(plane * 0x10000 + last for plane in range(17) for last in (0xFFFE, 0xFFFF)),
+        ),
+    )
+)
+"""Invisible characters that come with text copied from web pages, PDF files and phones. Without them, it reads the same.
+
+Control characters and U+202E, which reverses the text after it, are not among them. Callers refuse those.
+"""
+
+_IGNORABLE: Final = re.compile(f"[{IGNORABLE}]")
+_OTHER_SPACES: Final = re.compile("[\xa0\u2000-\u200a\u202f\u205f]")
+
+
+def clean_text(text: str, *, keep_spaces: bool = False) -> str:
+    """Remove the ``IGNORABLE`` characters, and turn no-break and typographic spaces into ordinary ones.
+
+    Use it for all text that people write. Never use it for accounts, secrets or sealed content, which must stay exact.
+    """
+    if text.isascii():
+        return text
+    text = _IGNORABLE.sub("", text)
+    return text if keep_spaces else _OTHER_SPACES.sub(" ", text)
+
+
+def has_many_marks(text: str, most: int) -> bool:
+    """Whether ``text`` has more than ``most`` combining marks in a row."""
+    marks = {c for c in set(text) if category(c)[0] == "M" or c in _HALF_WIDTH_MARKS}
+    run = 0
+    for character in text if marks else "":
+        run = run + 1 if character in marks else 0
+        if run > most:
+            return True
+    return False
+
+
+_HALF_WIDTH_MARKS: Final = "\uff9e\uff9f"
+"""Letters that NFKC turns into combining marks."""
+_MOST_MARKS_TO_SORT: Final = 200
+
+
+def normal_form(form: Literal["NFC", "NFKC"], text: str) -> str:
+    """``unicodedata.normalize`` for user input, in linear time.
+
+    Normalizing sorts each run of combining marks, in quadratic time and without releasing the GIL. Text with a very long
+    run is therefore returned as it is. No field accepts such text.
+    """
+    if text.isascii() or (
+        len(text) > _MOST_MARKS_TO_SORT and has_many_marks(text, _MOST_MARKS_TO_SORT)
+    ):
+        return text
+    return normalize(form, text)
 
 
 LAST_WORD: Final = r"\s*[A-Za-z0-9'’-]{0,30}.$"

@@ -7,7 +7,16 @@ import pytest
 
 from tests.architecture.source_code import ROOT, SERVICES, declared, fresh_python
 
-TOOLS = {"alembic", "hypothesis", "mako", "openpyxl", "pytest", "schemathesis", "typer"}
+TOOLS = {
+    "alembic",
+    "hypothesis",
+    "mako",
+    "openpyxl",
+    "pytest",
+    "schemathesis",
+    "typer",
+    "xlsxwriter",
+}
 LATER = {"holidays", "httpx", "jwt"}
 """What a service loads when a request needs it, so that it starts sooner."""
 

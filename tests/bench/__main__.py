@@ -20,6 +20,7 @@ from tests.bench import (
     everyday,
     inbox,
     incoming,
+    large_bodies,
     latency,
     matters,
     morning,
@@ -54,6 +55,7 @@ GOALS: Mapping[str, Callable[[Servers], Coroutine[Any, Any, Measured]]] = {
     "votes_http": votes_http.measure,
     "recount": recount.measure,
     "big_list": big_list.measure,
+    "large_bodies": large_bodies.measure,
 }
 """All goals by name. To add one, write a module with a function ``measure`` and add a line here."""
 

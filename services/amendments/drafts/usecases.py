@@ -1,5 +1,6 @@
 """Writing, submitting and discarding the drafts of proposals. Only the submission is announced."""
 
+import asyncio
 import secrets
 
 from services.amendments.convention import store as convention
@@ -74,7 +75,8 @@ async def _lock_own(work: Work, draft_id: str, actor: Actor) -> ProposalDraft:
 async def _fitted(work: Work, base_version: int, draft: Draft) -> Draft:
     base = await convention.get_base(work)
     await check_first_day(work, draft)
-    return fitted(draft, base_version, base, await store.proposed_annexes(work))
+    annexes = await store.proposed_annexes(work)
+    return await asyncio.to_thread(fitted, draft, base_version, base, annexes)
 
 
 async def _save_changed(work: Work, kept: ProposalDraft) -> None:

@@ -1,5 +1,6 @@
 """Founding the convention: naming the initiating units, their signatures, and the publication (Art. 26)."""
 
+import asyncio
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
@@ -44,10 +45,9 @@ async def name_initiating_units(
     for number, unit in enumerate(units):
         rulebook.check_sectors(unit.sectors, f"/units/{number}/sectors")
     if table or not units:
-        units = [
-            *units,
-            *listed_units(table or "", rulebook.sectors, issuer, MOST_UNITS - len(units)),
-        ]
+        free = MOST_UNITS - len(units)
+        listed = await asyncio.to_thread(listed_units, table or "", rulebook.sectors, issuer, free)
+        units = [*units, *listed]
     founding = begin(version.text.digest, units, work.now)
     earlier = await store.find_founding(work)
     if earlier is not None:

@@ -1,5 +1,6 @@
 """``/v1/proposals`` and ``/v1/votes``: proposals, ballots, and the voting history of a unit (Art. 27, 29)."""
 
+import asyncio
 from datetime import datetime
 from typing import Annotated, Any, Literal
 
@@ -182,7 +183,7 @@ async def read_proposal_redline(proposal_id: ProposalId, desk: CurrentProposalsD
     """The proposed text compared with the version on which the proposal is based."""
     proposal = from_row(Proposal, await desk.row(proposal_id))
     base = (await get_version(desk.reading, proposal.base_version)).text
-    return RedlineOut.of(base, apply(base, proposal.draft.changes))
+    return await RedlineOut.of(base, await asyncio.to_thread(apply, base, proposal.draft.changes))
 
 
 @router.get(

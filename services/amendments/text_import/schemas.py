@@ -12,14 +12,14 @@ from services.amendments.convention.schemas.texts import VersionOut
 from services.amendments.text_import.domain.text import LeftOutPlace
 from services.amendments.text_import.usecases import Imported, TextImport
 from shared.contracts.base import SectorKey
-from shared.http.strict import Body, Day, Flag, Line
+from shared.http.strict import CLEANED, Body, Day, Flag, Line
 from shared.http.views import View, sent
 from shared.kernel.rulebook import Sector
 from shared.kernel.text import Language
 
 MOST_CHARACTERS = 300_000
 
-HeadingPattern = Annotated[str, StringConstraints(pattern=PATTERN)]
+HeadingPattern = Annotated[str, StringConstraints(pattern=PATTERN), CLEANED]
 
 
 class HeadingsIn(Body):
@@ -93,7 +93,7 @@ class ImportText(Body):
         }
     )
 
-    text: Annotated[str, Field(min_length=1, max_length=MOST_CHARACTERS)]
+    text: Annotated[str, Field(min_length=1, max_length=MOST_CHARACTERS), CLEANED]
     title: TitleIn
     headings: BothHeadingsIn | None = None
     rule_changes: Annotated[

@@ -13,7 +13,7 @@ from pydantic_core import PydanticCustomError
 
 from services.cases.sealing import SealedReport
 from shared.http.bodies import LARGE_BODY_BYTES
-from shared.http.strict import Body, Line, Prose
+from shared.http.strict import PROSE_LENGTH, Body, Line, ProseToSeal
 from shared.http.views import View, sent
 from shared.kernel.credit_code import normalised
 
@@ -34,7 +34,9 @@ _LOOK_ALIKES = str.maketrans("018", "OIB")
 
 def _as_issued(typed: object) -> object:
     """A code in the form in which it was issued, from any spelling. What is no code stays as it is, and is refused."""
-    code = normalised(typed).translate(_LOOK_ALIKES) if isinstance(typed, str) else ""
+    if not isinstance(typed, str) or len(typed) > PROSE_LENGTH:
+        return typed
+    code = normalised(typed).translate(_LOOK_ALIKES)
     return code if re.fullmatch(_CODE, code) else typed
 
 
@@ -53,7 +55,7 @@ class FileOversightReport(Body):
 
     model_config = sent({"text": "秘书处未回避。The secretariat did not recuse itself."})
 
-    text: Prose = Field(default_factory=str)
+    text: ProseToSeal = Field(default_factory=str)
     member: Annotated[Line, Field(description="The name of your unit, optional.")] = Field(
         default_factory=str
     )

@@ -274,7 +274,7 @@ async def reply_to_notice(notice_id: NoticeId, body: SendReply, desk: CurrentDes
 
     The reply can be replaced until the last day, and a first one can be late. Only the unit and the secretary read it.
     """
-    await replies.reply(desk.work, notice_id, body.answers, desk.actor)
+    await replies.reply(desk.work, notice_id, await body.validated(), desk.actor)
     return NoticeOut.of(await reach.get_notice(desk.work, notice_id, desk.actor), desk.url)
 
 
@@ -337,7 +337,7 @@ async def enter_reply(
     notice_id: NoticeId, member_id: MemberId, body: SendReply, desk: CurrentDesk
 ) -> None:
     """For a unit that replied by telephone or letter, also after the last day. It replaces an earlier reply, and the unit sees it."""
-    await replies.reply(desk.work, notice_id, body.answers, desk.actor, member_id)
+    await replies.reply(desk.work, notice_id, await body.validated(), desk.actor, member_id)
 
 
 @replies_router.post(

@@ -1,7 +1,8 @@
 """The changes in a proposal: to provisions of the text and to entries of the rulebook (Art. 27)."""
 
 import hashlib
-from collections.abc import Collection, Mapping, Sequence
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, replace
 from datetime import date
 from typing import Any, Literal
@@ -149,9 +150,33 @@ class Base:
         return text, rulebook_with(self.rulebook, draft.rule_changes, BY_BALLOT)
 
 
+class _Outline:
+    """A mutable copy of a text, so that a change does not rebuild the whole text. ``children``: the ids under each provision."""
+
+    def __init__(self, text: ConventionText) -> None:
+        self.binding = text.binding
+        self.by_id = dict(text.by_id)
+        self.children: defaultdict[str | None, list[str]] = defaultdict(list)
+        for provision in text.provisions:
+            self.children[provision.parent].append(provision.id)
+
+    def below(self, parent: str | None) -> Iterator[Provision]:
+        """Everything under ``parent``, in order. None stands for the whole text."""
+        for child in self.children.get(parent, ()):
+            yield self.by_id[child]
+            yield from self.below(child)
+
+    def holders(self, parent: str | None = None) -> Iterator[str]:
+        """The ids of the chapters and sections, in order."""
+        for child in self.children.get(parent, ()):
+            if self.by_id[child].kind in HOLDERS[ProvisionKind.ARTICLE]:
+                yield child
+                yield from self.holders(child)
+
+
 def apply(text: ConventionText, changes: Sequence[Change]) -> ConventionText:
     """``text`` after ``changes``, which are applied in order. Raises ChangesNotApplicable."""
-    changed: set[str] = set()
+    outline, changed = _Outline(text), set[str]()
     for place, change in enumerate(changes):
         at = f"/changes/{place}"
         if change.id in changed:
@@ -159,12 +184,12 @@ def apply(text: ConventionText, changes: Sequence[Change]) -> ConventionText:
         changed.add(change.id)
         match change:
             case ReplaceProvision():
-                text = _replaced(text, change, at)
+                _replace(outline, change, at)
             case InsertProvision():
-                text = _inserted(text, change, at)
+                _insert(outline, change, at)
             case RepealProvision():
-                text = _repealed(text, change, changed, at)
-    return text
+                _repeal(outline, change, changed, at)
+    return replace(text, provisions=tuple(outline.below(None)))
 
 
 def changed_provisions(before: ConventionText, after: ConventionText) -> list[str]:
@@ -173,29 +198,25 @@ def changed_provisions(before: ConventionText, after: ConventionText) -> list[st
     return [p.id for p in after.provisions if was.get(p.id) != p.law]
 
 
-def _replaced(text: ConventionText, change: ReplaceProvision, at: str) -> ConventionText:
+def _replace(text: _Outline, change: ReplaceProvision, at: str) -> None:
     present = _in_force(text, change.id, at)
     texts = _checked(change.texts, present.kind, text.binding, at)
     if texts[text.binding] == present.texts[text.binding]:
         raise _refused("nothing changed", f"{at}/texts/{text.binding}")
-    return _with(text, {change.id: present.reworded(texts)})
+    text.by_id[change.id] = present.reworded(texts)
 
 
-def _repealed(
-    text: ConventionText, change: RepealProvision, changed: set[str], at: str
-) -> ConventionText:
-    _in_force(text, change.id, at)
-    fallen = {p.id: p for p in text.within(change.id) if not p.is_repealed}
+def _repeal(text: _Outline, change: RepealProvision, changed: set[str], at: str) -> None:
+    repealed = _in_force(text, change.id, at)
+    fallen = {p.id: p for p in (repealed, *text.below(change.id)) if not p.is_repealed}
     if not changed.isdisjoint(fallen.keys() - {change.id}):
         raise _refused("twice", f"{at}/id")
     changed.update(fallen)
     nothing: Wording = dict.fromkeys(LANGUAGES)
-    return _with(
-        text, {key: replace(p.reworded(nothing), is_repealed=True) for key, p in fallen.items()}
-    )
+    text.by_id |= {key: replace(p.reworded(nothing), is_repealed=True) for key, p in fallen.items()}
 
 
-def _inserted(text: ConventionText, change: InsertProvision, at: str) -> ConventionText:
+def _insert(text: _Outline, change: InsertProvision, at: str) -> None:
     try:
         place = Place.of(change.id)
     except ProvisionUnknown:
@@ -204,12 +225,11 @@ def _inserted(text: ConventionText, change: InsertProvision, at: str) -> Convent
         raise _refused("exists", f"{at}/id")
     parent = _parent(text, place, _before(text, place, at), change.parent, at)
     texts = _checked(change.texts, place.kind, text.binding, at)
-    new = Provision(change.id, place.kind, str(place.number), parent, texts)
-    index = _index(text, new, place)
-    return replace(text, provisions=(*text.provisions[:index], new, *text.provisions[index:]))
+    text.children[parent].insert(_index(text, parent, place), change.id)
+    text.by_id[change.id] = Provision(change.id, place.kind, str(place.number), parent, texts)
 
 
-def _before(text: ConventionText, place: Place, at: str) -> Provision | None:
+def _before(text: _Outline, place: Place, at: str) -> Provision | None:
     """The provision with the preceding number, which can be repealed.
 
     Annexes need no predecessor: several can be proposed at the same time, and some of them can fail.
@@ -224,7 +244,7 @@ def _before(text: ConventionText, place: Place, at: str) -> Provision | None:
 
 
 def _parent(
-    text: ConventionText, place: Place, before: Provision | None, named: str | None, at: str
+    text: _Outline, place: Place, before: Provision | None, named: str | None, at: str
 ) -> str | None:
     parent = place.parent
     if place.kind is ProvisionKind.ARTICLE:
@@ -241,36 +261,37 @@ def _parent(
     elif (
         place.kind is ProvisionKind.ARTICLE
         and not before
-        and any(text.of_kind(ProvisionKind.CHAPTER))
+        and any(p.kind is ProvisionKind.CHAPTER for p in text.by_id.values())
     ):
         raise _refused("place", f"{at}/parent")
     return parent
 
 
-def _keeps_order(text: ConventionText, number: Number, chapter: str) -> bool:
+def _keeps_order(text: _Outline, number: Number, chapter: str) -> bool:
     """Whether the articles are still in the order of their numbers if ``chapter`` gets an article with ``number``."""
-    holders = HOLDERS[ProvisionKind.ARTICLE]
-    order = [p.id for p in text.provisions if p.kind in holders]
-    mine = order.index(chapter)
-    for article in text.of_kind(ProvisionKind.ARTICLE):
-        if article.parent is None or not _are_alike(Number.parse(article.number), number):
+    is_before = True
+    for holder in text.holders():
+        if holder == chapter:
+            is_before = False
             continue
-        theirs = order.index(article.parent)
-        is_earlier = Number.parse(article.number) < number
-        if theirs > mine if is_earlier else theirs < mine:
-            return False
+        for article in (text.by_id[child] for child in text.children.get(holder, ())):
+            theirs = Number.parse(article.number)
+            counts = article.kind is ProvisionKind.ARTICLE and _are_alike(theirs, number)
+            if counts and (theirs < number) != is_before:
+                return False
     return True
 
 
-def _index(text: ConventionText, new: Provision, place: Place) -> int:
-    """The index for ``new``: after the last sibling with a lower number and everything under that sibling."""
-    index = 0 if new.parent is None else text.provisions.index(text.get(new.parent)) + 1
-    for sibling in text.children(new.parent):
+def _index(text: _Outline, parent: str | None, place: Place) -> int:
+    """The index of a new provision among the children of ``parent``: after the last one with a lower number."""
+    siblings = text.children[parent]
+    for index in range(len(siblings), 0, -1):
+        sibling = text.by_id[siblings[index - 1]]
         number = Number.parse(sibling.number)
         counts = place.kind is ProvisionKind.ANNEX or _are_alike(number, place.number)
         if counts and _order(sibling.kind, number) < _order(place.kind, place.number):
-            index = text.provisions.index(text.within(sibling.id)[-1]) + 1
-    return index
+            return index
+    return 0
 
 
 def _are_alike(one: Number, other: Number) -> bool:
@@ -283,17 +304,13 @@ def _order(kind: ProvisionKind, number: Number) -> tuple[bool, Number]:
     return kind is ProvisionKind.ANNEX, number
 
 
-def _in_force(text: ConventionText, provision_id: str, at: str) -> Provision:
+def _in_force(text: _Outline, provision_id: str, at: str) -> Provision:
     found = text.by_id.get(provision_id)
     if found is None:
         raise _refused("unknown", f"{at}/id")
     if found.is_repealed:
         raise _refused("repealed", f"{at}/id")
     return found
-
-
-def _with(text: ConventionText, changed: Mapping[str, Provision]) -> ConventionText:
-    return replace(text, provisions=tuple(changed.get(p.id, p) for p in text.provisions))
 
 
 def _checked(

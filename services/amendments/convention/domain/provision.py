@@ -58,7 +58,7 @@ def is_wording(text: str, kind: ProvisionKind = ProvisionKind.ARTICLE) -> bool:
         and (len(paragraphs) == 1 or kind not in (ProvisionKind.CHAPTER, ProvisionKind.SECTION))
         and all(paragraph and paragraph == paragraph.strip() for paragraph in paragraphs)
         and not any(
-            is_unseen(c) or unicodedata.category(c) in _WITHOUT_MEANING for c in "".join(paragraphs)
+            is_unseen(c) or unicodedata.category(c) in _WITHOUT_MEANING for c in set(text) - {"\n"}
         )
     )
 
@@ -208,13 +208,8 @@ class ConventionText:
 
     def within(self, provision_id: str) -> list[Provision]:
         """A provision and everything under it, in order. Raises ProvisionUnknown."""
-        found = [self.get(provision_id)]
-        ids = {provision_id}
-        for provision in self.provisions:
-            if provision.parent in ids:
-                ids.add(provision.id)
-                found.append(provision)
-        return found
+        below = (each for child in self.children(provision_id) for each in self.within(child.id))
+        return [self.get(provision_id), *below]
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,5 +1,6 @@
 """Request bodies and responses for reading, importing and translating the text of the convention."""
 
+import asyncio
 from collections.abc import Iterable, Sequence
 from datetime import date, datetime
 from typing import Annotated, Any, Literal
@@ -273,8 +274,12 @@ class RedlineOut(View):
     provisions: list[ProvisionRedlineOut]
 
     @classmethod
-    def of(cls, old: ConventionText, new: ConventionText) -> "RedlineOut":
-        """The view of the differences."""
+    async def of(cls, old: ConventionText, new: ConventionText) -> "RedlineOut":
+        """The view of the differences. Long texts are slow to compare, so this runs in a thread."""
+        return await asyncio.to_thread(cls._compared, old, new)
+
+    @classmethod
+    def _compared(cls, old: ConventionText, new: ConventionText) -> "RedlineOut":
         pairs = zip(redline(old, new, "zh"), redline(old, new, "en"), strict=True)
         return cls(
             provisions=[

@@ -104,13 +104,14 @@ def _texts(content: Any, pointer: str = "") -> Iterator[tuple[str, str]]:
 
 def _names_in(text: str, secret: Mapping[str, str], known: Collection[str]) -> set[str]:
     """The names in ``text``. A longer name hides the shorter ones in it."""
-    letters = [
-        (letter, place)
-        for place, character in enumerate(text)
-        for letter in unicodedata.normalize("NFKC", character).casefold()
-        if letter.isalnum()
-    ]
-    folded, found = "".join(letter for letter, _ in letters), set[str]()
+    letters_of = {
+        character: "".join(filter(str.isalnum, unicodedata.normalize("NFKC", character).casefold()))
+        for character in set(text)
+    }
+    folded, found = "".join(map(letters_of.__getitem__, text)), set[str]()
+    if not any(form in folded for form in secret):
+        return found
+    letters = [(letter, place) for place, c in enumerate(text) for letter in letters_of[c]]
     for form in sorted({*secret, *known}, key=len, reverse=True):
         start = folded.find(form)
         while start >= 0:

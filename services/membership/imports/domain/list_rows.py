@@ -1,12 +1,12 @@
 """The rows of a member list that are no units of their own: they are left out, and the report has their words."""
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from services.membership.imports.domain.cells import NumberedCells
 from services.membership.members.domain.cells import Cell, NotText
 from services.membership.register.errors import Problem
 from shared.kernel.list_columns import meaning_of
-from shared.kernel.list_rows import KEYS, FromAbove, is_no_unit, names_a_unit, repeats
+from shared.kernel.list_rows import KEYS, LONGEST, FromAbove, is_no_unit, names_a_unit, repeats
 
 MOST_NOTES, NOTE_LENGTH = 2_000, 200
 
@@ -20,7 +20,8 @@ def texts_of(cells: Sequence[Cell] | Problem) -> list[str]:
 
 def note_of(line: int, cells: Sequence[Cell] | Problem) -> str:
     """The line of a row, and its own words."""
-    words = " ".join(" ".join(c for c in texts_of(cells) if not isinstance(c, FromAbove)).split())
+    own = (cell.strip()[:LONGEST] for cell in texts_of(cells) if not isinstance(cell, FromAbove))
+    words = " ".join(" ".join(own).split())
     return f"{line}: {''.join(filter(str.isprintable, words[:NOTE_LENGTH]))}"
 
 
@@ -43,31 +44,34 @@ def names_in_two_rows(upper: Sequence[str], lower: Sequence[str]) -> list[str] |
     return names
 
 
-def units_and_notes(
-    rows: Sequence[NumberedCells],
+def unit_rows(
+    rows: Iterable[NumberedCells],
     meanings: Sequence[str],
     headers: Sequence[Sequence[str]],
-    above: Sequence[NumberedCells],
-) -> tuple[list[NumberedCells], list[str]]:
-    """The rows that are or might be units, and the notes of the others, with those ``above`` the ``headers``.
+    notes: list[str],
+) -> Iterator[NumberedCells]:
+    """The rows that are or might be units. The others are added to ``notes``, which has the rows above the ``headers``.
 
     Rows beyond ``MOST_NOTES`` stay, and are refused: so many notes are a mistake.
     """
-    units: list[NumberedCells] = []
-    notes = [note_of(*row) for row in above]
+    unit: NumberedCells | None = None
     titles = " ".join(notes)
     for line, cells in rows:
         texts = texts_of(cells)
-        if isinstance(cells, Problem) or len(notes) >= MOST_NOTES:
-            units.append((line, cells))
-        elif units and _continues(texts, meanings):
-            units[-1] = _with_sectors(units[-1], texts, meanings)
+        can_be_note = not isinstance(cells, Problem) and len(notes) < MOST_NOTES
+        if can_be_note and unit and _continues(texts, meanings):
+            unit = _with_sectors(unit, texts, meanings)
             notes.append(note_of(line, cells))
-        elif any(repeats(texts, one) for one in headers) or is_no_unit(texts, meanings, titles):
+        elif can_be_note and (
+            any(repeats(texts, one) for one in headers) or is_no_unit(texts, meanings, titles)
+        ):
             notes.append(note_of(line, cells))
         else:
-            units.append((line, cells))
-    return units, notes
+            if unit:
+                yield unit
+            unit = line, cells
+    if unit:
+        yield unit
 
 
 def _continues(texts: Sequence[str], meanings: Sequence[str]) -> bool:

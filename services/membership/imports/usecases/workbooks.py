@@ -1,4 +1,4 @@
-"""Read member lists from XLSX workbooks. No other module of the services uses openpyxl."""
+"""Read member lists from XLSX workbooks. No other module uses openpyxl."""
 
 import io
 from collections import defaultdict
@@ -8,7 +8,7 @@ from typing import Any
 
 from services.membership.imports.domain.cells import NumberedCells
 from services.membership.imports.domain.columns import COLUMNS
-from services.membership.imports.domain.csv_files import MOST_COLUMNS, TOO_LONG
+from services.membership.imports.domain.csv_files import MOST_COLUMNS, TOO_LARGE, TOO_LONG
 from services.membership.imports.errors import MemberListUnreadable
 from services.membership.imports.usecases.limited_archive import NO_WORKBOOK, LimitedArchive
 from services.membership.members.domain.cells import Cell, NotText
@@ -50,6 +50,8 @@ def workbook_rows(data: bytes, left_out: list[str] | None = None) -> Iterator[Nu
             yield from _rows_of(sheet, archive)
     except MemberListUnreadable:
         raise
+    except MemoryError:
+        raise MemberListUnreadable(reason=TOO_LARGE) from None
     except Exception:  # a hostile file can make the parser raise anything
         raise MemberListUnreadable(reason=NO_WORKBOOK) from None
 
@@ -117,10 +119,11 @@ def _unmerged(rows: Iterator[list[Cell]], ranges: Sequence[str]) -> Iterator[lis
         if any(cell != "" for cell in cells):
             for place, (bottom, value) in reaching.items():
                 if line <= bottom and cells[place] == "":
-                    cells[place] = FromAbove(value) if isinstance(value, str) else value
+                    cells[place] = value
         for place, width, bottom in beginning.get(line, ()):
             value = cells[place]
-            reaching[place] = bottom, value
+            # All rows share one copy of the text, however many the merged cell covers.
+            reaching[place] = bottom, FromAbove(value) if isinstance(value, str) else value
             if width >= ACROSS and isinstance(value, str):
                 cells[place] = Across(value)
         yield cells

@@ -6,7 +6,6 @@ from dataclasses import asdict, dataclass, replace
 from datetime import date
 from itertools import zip_longest
 from typing import Any
-from unicodedata import normalize
 
 from services.membership.register.domain.mandate import Mandate, MandateKind
 from services.membership.register.errors import (
@@ -16,7 +15,8 @@ from services.membership.register.errors import (
     Problem,
 )
 from shared.kernel.addresses import address_in, is_mail_address
-from shared.kernel.names import composed, problems_of_name, without_unseen
+from shared.kernel.names import composed, problems_of_name
+from shared.kernel.text import clean_text, normal_form
 
 _TELEPHONE = re.compile(
     r"[+(]?[0-9][0-9 ()./,;、-]{3,38}( ?(转|分机|ext\.?|x|#|\*) ?[0-9]{1,6})?", re.IGNORECASE
@@ -47,7 +47,7 @@ def check_email(field: str, text: str) -> Iterator[Problem]:
 
 def number_in(text: str) -> str:
     """A telephone number as it is stored: with ASCII digits and simple dashes."""
-    plain = normalize("NFKC", without_unseen(text)).strip()
+    plain = normal_form("NFKC", clean_text(text)).strip()
     return _DASHES.sub("-", plain)
 
 

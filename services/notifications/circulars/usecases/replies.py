@@ -1,5 +1,6 @@
 """A unit fills in a reply slip, or the secretary does so for it."""
 
+import asyncio
 from typing import Any
 
 from sqlalchemy import Row
@@ -27,7 +28,9 @@ async def reply(
     notice = await _open_slip(work, notice_id, actor, unit)
     reading = await notices.lock_reading(work, notice_id, notice.member_id)
     files = await replies.files_of(work, notice_id, notice.member_id)
-    made = reply_of(notice.questions, given, files, work.now, by_office=unit is not None)
+    made = await asyncio.to_thread(
+        reply_of, notice.questions, given, files, work.now, by_office=unit is not None
+    )
     await replies.save_reply(work, notice_id, notice.member_id, made)
     reading.acknowledge(notice.acknowledge_by, subject_of(actor), work.now)
     await notices.save_reading(work, reading)

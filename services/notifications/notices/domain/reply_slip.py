@@ -39,16 +39,17 @@ class Question:
 
 def questions_of(slip: str | None) -> tuple[Question, ...] | None:
     """The questions in the lines of ``slip``, or None. Every text can be read, so nobody has to learn a syntax."""
-    found, repeated = dict[str, Question](), False
+    found, counts, repeated = dict[str, Question](), dict[str, int](), False
     for line in (slip or "").splitlines():
         question = _question(line.strip())
         if question.text.lower() in REPEATED:
             repeated = True
         elif question.text:
-            text, count = question.text, 1
+            text, count = question.text, counts.get(question.text, 1)
             while text in found:
                 count += 1
                 text = f"{question.text} ({count})"
+            counts[question.text] = count
             found[text] = replace(question, text=text, repeated=repeated)
     return tuple(found.values()) or None
 

@@ -204,3 +204,22 @@ async def test_replies_move_to_a_correction_and_are_erased_with_its_text(suite: 
                 assert "是否参加" not in (await reader.ask("GET", path, expect=200)).text
         await secretary.get(file, 404)
         assert (await new.reply(0, STAYS, 409))["code"] == "no_reply_asked"
+
+
+async def test_copied_text_is_cleaned_and_every_answer_is_exported(suite: Suite) -> None:
+    async with association(suite, 1) as story:
+        secretary, audience = (
+            story.holder(Role.SECRETARY),
+            {"kind": "members", "members": story.units},
+        )
+        body = a_circular(reply_slip="手机\ncontact\nversion：数字", audience=audience)
+        slip = await Slip.issued(story, await secretary.post("/v1/circulars", body, 201))
+        refused = await slip.reply(0, [{"手机": "1\u202e3"}], expect=422)
+        assert [error["code"] for error in refused["errors"]] == ["character_out_of_range"]
+        await slip.reply(
+            0, [{"手机": "\u202a13800000001\u202c", "contact": "王\uffff敏", "version": 2}]
+        )
+        table = await secretary.ask(
+            "GET", f"/v1/notices/{slip.id}/replies", headers={"Accept": "text/csv"}
+        )
+        assert ",13800000001 王敏 2," in table.text

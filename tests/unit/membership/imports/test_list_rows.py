@@ -60,13 +60,13 @@ def test_a_name_on_two_lines_is_one_name() -> None:
 def test_title_and_column_names_can_be_on_each_page_of_a_long_list() -> None:
     page = [("我们的伙伴",), HEADER, ONE]
     table = found_table(list(enumerate(page * 100, start=1)))
-    assert (len(table.rows), len(table.notes), table.notes[0]) == (100, 199, "1: 我们的伙伴")
+    assert (table.count, len(table.notes), table.notes[0]) == (100, 199, "1: 我们的伙伴")
     endless = found_table(list(enumerate([HEADER] * (MOST_NOTES + 2), start=1)))
-    assert len(endless.rows) == 1
+    assert endless.count == 1
 
 
 def test_column_names_in_another_order_are_not_passed_over() -> None:
-    assert len(sheet(HEADER, ONE, HEADER[::-1], OTHER[::-1]).rows) == 3
+    assert sheet(HEADER, ONE, HEADER[::-1], OTHER[::-1]).count == 3
 
 
 def test_merged_cells_count_for_all_their_rows() -> None:

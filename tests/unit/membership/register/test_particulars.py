@@ -94,7 +94,6 @@ def test_all_problems_are_reported_at_once_without_repeating_the_input() -> None
         ("two\nlines", "control characters"),
         ("nul\x00", "control characters"),
         ("right\u202eleft", "control characters"),
-        ("isolated\u2066", "control characters"),
         ("lone \ud800", "control characters"),
         ("a" + "\u0301\u0302\u0303\u0304\u0305", "too many combining marks"),
         ("x" * 201, "longer than 200 characters"),

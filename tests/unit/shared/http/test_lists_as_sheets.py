@@ -10,7 +10,7 @@ import openpyxl
 import pytest
 from pydantic import BaseModel
 
-from shared.http.lists_as_sheets import MARK, _table
+from shared.http.lists_as_sheets import FOR_PROGRAMS, MARK, _table
 from shared.http.spreadsheet import MOST_CHARACTERS, as_xlsx
 
 ITEM = {
@@ -110,3 +110,15 @@ def test_a_text_that_is_too_long_for_a_cell_says_so() -> None:
     text = str(sheet["A2"].value)
     assert len(text) == MOST_CHARACTERS
     assert text.endswith("the CSV file has the whole text]")
+
+
+class Replied(BaseModel):
+    version: int
+    answers: list[dict[str, str | int]] | None
+
+
+@pytest.mark.parametrize("question", ["contact", "extras", "version", *sorted(FOR_PROGRAMS)])
+def test_keys_and_texts_of_users_are_exported_as_they_are(question: str) -> None:
+    item = {"version": 3, "answers": [{question: 2, "when": "at 2026-03-09T01:02:03Z"}]}
+    table = _table(json.dumps({"items": [item]}).encode(), "text/csv", Replied, (), None)
+    assert table.decode().splitlines()[1] == "v3,2 at 2026-03-09T01:02:03Z"

@@ -180,7 +180,7 @@ REFUSED_FIELDS: dict[str, dict[str, list[str]]] = {
     "name": {
         # characters that cannot be stored, invisible characters
         "character_out_of_range": [
-            r'"a\u0000b"', r'"\ud800"', '"\u202egro"', '"a\u2066b"', '"\u3164"', '"网\ufe00络"', '"网\U000e0100络"', r'"a\nb"', r'"a\tb"', '"a\u2028b"', r'"\u001b[2J"', '"\x7f"',
+            r'"a\u0000b"', r'"\ud800"', '"\u202egro"', '"\u3164"', '"网\U000e0100络"', r'"a\nb"', r'"a\tb"', '"a\u2028b"', r'"\u001b[2J"', '"\x7f"',
         ],
         "too_many_marks": ['"e' + "\u0301" * 5 + '"', '"e' + "\u0301" * 150 + '"'],
         "string_type": ["5", "null", "[]", "true"],

@@ -1,0 +1,84 @@
+"""A large body is parsed off the event loop, and its errors are cut before they are built."""
+
+from dataclasses import replace
+
+import pytest
+
+from deploy.demo.caller import path_of
+from tests.support import large_inputs as large
+from tests.support.convention import an_import
+from tests.support.cost import executed_lines, peak_megabytes
+from tests.support.eventually import eventually
+from tests.support.proposal_requests import draft_proposal
+from tests.support.world import Request, Who, World
+
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
+
+UNKNOWN = dict.fromkeys((f"x{name}" for name in large.names(900)), 0)
+
+
+async def a_reply(world: World, questions: int, body: object) -> Request:
+    audience = {"kind": "members", "members": [world.own]}
+    circular = await world.circular("issue", audience=audience, reply_slip=large.slip(questions))
+    (notice,) = (await world.as_(Who.SECRETARY).get(f"/v1/notices?about_id={circular['id']}"))[
+        "items"
+    ]
+    return Request("PUT", f"/v1/inbox/{notice['id']}/reply", Who.FULL, body)
+
+
+@pytest.mark.parametrize(("questions", "value"), [(1_000, []), (1, "x")])
+async def test_a_reply_with_100_000_errors_gets_a_short_answer(
+    world: World, questions: int, value: object
+) -> None:
+    request = await a_reply(world, questions, large.answers(value, 100))
+    with peak_megabytes() as memory:
+        answer = await world.send(request)
+    assert answer.status_code == 422
+    assert len(answer.content) < 50_000
+    assert memory.value < 50
+
+
+async def test_a_large_reply_is_validated_off_the_event_loop(world: World) -> None:
+    request = await a_reply(world, 1_000, large.answers("是", 10))
+    with executed_lines("http/strict", "domain/reply.py", "schemas/replies") as lines:
+        answer = await world.send(request)
+    assert len(answer.json()["reply"]["answers"]) == 10
+    assert lines.value < 10_000
+
+
+async def test_the_first_errors_of_a_long_list_are_reported(world: World) -> None:
+    request = await draft_proposal(world)
+    valid = request.json["changes"][0]
+    changes = [valid, {**valid, "id": 5}, *[valid | UNKNOWN] * 120]
+    with peak_megabytes() as memory:
+        answer = await world.send(replace(request, json=request.json | {"changes": changes}))
+    places = [error["pointer"] for error in answer.json()["errors"]]
+    assert (len(places), places[:2]) == (50, ["/changes/1/id", "/changes/2/xaa"])
+    assert memory.value < 30
+
+
+async def test_a_convention_is_parsed_off_the_event_loop(world: World) -> None:
+    body = an_import(text=large.convention(30_000), title={"zh": "示例公约"})
+    with executed_lines("text_import/domain") as lines:
+        await world.as_(Who.SECRETARY).post("/v1/convention/imports?dry_run=true", body, 201)
+    assert lines.value == 0
+
+
+async def test_a_workbook_that_expands_too_far_is_refused_as_too_large(world: World) -> None:
+    registrar, file = world.as_(Who.REGISTRAR), large.merged_notes(rows=100)
+
+    async def checked(query: str) -> list[str]:
+        path = f"/v1/imports?dry_run=true{query}"
+        job = await registrar.post(
+            path, expect=202, content=file, headers={"Content-Type": "text/csv"}
+        )
+
+        async def is_finished() -> bool:
+            return (await registrar.get(path_of(job)))["status"] in ("checked", "refused")
+
+        await eventually(is_finished)
+        rows = await registrar.pages(f"{path_of(job)}/rows")
+        return [problem for row in rows for problem in row["problems"]]
+
+    assert await checked("") == []
+    assert await checked("&with_extras=true") == ["larger than a member list can be"]
