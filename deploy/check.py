@@ -37,6 +37,12 @@ _IS_RUNNING = text(
     " WHERE application_name = :name AND datname = current_database())"
 )
 
+_STUCK = {
+    "incoming_refused": "refused",
+    "incoming_dead": "failed too often",
+    "poison_messages": "unreadable",
+}
+
 Check = Callable[[], Awaitable[str]]
 
 
@@ -58,6 +64,7 @@ async def check(
         if services[0].suite.has_broker:  # else all run in one process
             checks["broker"] = partial(_broker, services)
         checks["background parts"] = partial(_parts, services)
+        checks["events"] = partial(_events, services)
         if management:
             checks["broker users"] = partial(_broker_users, services, management)
             checks["broker nodes"] = partial(_broker_nodes, services, management)
@@ -209,6 +216,25 @@ async def _parts(services: Sequence[Service]) -> str:
             " Does a worker run? Look for part_failed in its log"
         )
     return "do what is due" if running else "no service runs yet"
+
+
+async def _events(services: Sequence[Service]) -> str:
+    """Whether an event has had no effect. Nothing retries such an event, so an operator must."""
+    found = []
+    for service in [service for service in services if await _runs(service)]:
+        async with _opened(service) as database:
+            gauges = await Metrics(service.name, database).gauges()
+        found += [
+            f"{n:.0f} {what} in {service.name}"
+            for name, what in _STUCK.items()
+            if (n := gauges[name])
+        ]
+    if found:
+        raise Wrong(
+            f"{', '.join(found)}. Sign in as an operator, and retry or discard each on the page"
+            " /en/operator, or at /operations/<service>"
+        )
+    return "none was refused or has failed"
 
 
 async def _late_parts(service: Service) -> list[str]:

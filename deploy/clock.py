@@ -104,7 +104,8 @@ class TestClock:
         for part in self._timed:
             async with part.database.begin() as work:
                 for timer in part.service.procedure_timers():
-                    due = await timer.next_due(work) if timer.next_due else None
+                    next_stop = timer.next_stop or timer.next_due
+                    due = await next_stop(work) if next_stop else None
                     if due is not None and now < due < step:
                         step = due
         return step

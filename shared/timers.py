@@ -24,13 +24,15 @@ class Timer:
 
     ``run`` handles the items that are due now and returns their number. It must lock them, because other processes may
     run the same timer. It runs every ``every_seconds``. With ``next_due`` it does so only while items are due, and sleeps
-    until the next one. A test clock uses ``next_due`` to advance from item to item.
+    until the next one. A test clock uses ``next_due`` to advance from item to item, or ``next_stop`` if the timer has
+    items for which it must not stop, such as endless retries.
     """
 
     name: str
     run: Callable[[Database], Awaitable[int]]
     next_due: NextDue | None = None
     every_seconds: float = TICK_SECONDS
+    next_stop: NextDue | None = None
 
 
 def in_one_transaction(

@@ -10,7 +10,7 @@ from pathlib import Path
 from tempfile import NamedTemporaryFile
 from typing import Annotated
 
-from pydantic import BaseModel, Field, ValidationError
+from pydantic import AwareDatetime, BaseModel, Field, ValidationError
 
 from shared.kernel.personal import PlaceKind
 
@@ -18,12 +18,17 @@ LIST = "deletions.jsonl"
 
 
 class Deletion(BaseModel, frozen=True):
-    """A line of the list. ``is_promised``: a person was told that the data go as soon as they need not be kept."""
+    """A line of the list. ``is_promised``: a person was told that the data go as soon as they need not be kept.
+
+    ``entered_at``: for a contact, when its register version was entered. After a restore, the register gives the lost versions to
+    other changes, so the version alone can name another address. Lines of 4706886b lack it.
+    """
 
     kind: PlaceKind
     id: Annotated[str, Field(pattern=r"^[a-z]{3}_[0-9a-f]{32}$")]
     version: Annotated[int, Field(ge=0, lt=2**31)]
     is_promised: bool = False
+    entered_at: AwareDatetime | None = None
 
 
 def lines_in(file: Path) -> list[str]:

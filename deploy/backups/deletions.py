@@ -2,9 +2,11 @@
 
 import json
 from collections.abc import Sequence
+from datetime import datetime
 
 from deploy.backups.deletion_list import Deletion
 from shared.db.work import Database
+from shared.kernel.personal import ListedDeletion
 from shared.service import Service
 
 
@@ -16,11 +18,21 @@ async def made_in(services: Sequence[Service]) -> list[str]:
             if not await reading.value("SELECT to_regclass('deletions') IS NOT NULL"):
                 return []
             rows = await reading.rows(
-                "SELECT kind, id, version, deleted_at IS NULL AS is_promised FROM deletions"
+                """
+                SELECT kind, id, version, deleted_at IS NULL AS is_promised, (
+                    SELECT recorded_at FROM register_changes AS c JOIN particulars AS p ON p.entered_version = c.version
+                    WHERE d.kind = 'contact' AND p.member_id = d.id AND c.version = d.version
+                      AND (d.deleted_at IS NULL OR p.contact_email = '')
+                ) AS entered_at
+                FROM deletions AS d
+                """
             )
     finally:
         await database.close()
-    return [json.dumps(row._asdict()) for row in rows]
+    lines = (
+        {name: value for name, value in row._asdict().items() if value is not None} for row in rows
+    )
+    return [json.dumps(line, default=datetime.isoformat) for line in lines]
 
 
 async def repeat(services: Sequence[Service], listed: Sequence[Deletion]) -> int:
@@ -29,7 +41,7 @@ async def repeat(services: Sequence[Service], listed: Sequence[Deletion]) -> int
     database = _database(keeper)
     try:
         async with database.begin() as work:
-            places = [(d.kind, d.id, d.version, d.is_promised) for d in listed]
+            places = [ListedDeletion(**dict(one)) for one in listed]
             return await delete(work, places)
     finally:
         await database.close()

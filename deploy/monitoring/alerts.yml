@@ -53,6 +53,10 @@ groups:
         expr: max by (service) (incoming_dead) > 0
         annotations:
           summary: "{{ $labels.service }} failed too often to handle an event. See /operations/{{ $labels.service }}/incoming-events."
+      - alert: GongyueEventsRefused
+        expr: max by (service) (incoming_refused) > 0
+        annotations:
+          summary: "A rule of {{ $labels.service }} refused an event, so a change in another service has had no effect. See /operations/{{ $labels.service }}/incoming-events?status=refused."
       - alert: GongyueMessagesPutAside
         expr: max by (service) (poison_messages) > 0
         annotations:

@@ -274,7 +274,7 @@ class Portal:
         """A function that draws a template for this request."""
         own = {key: name for names in self._choices.of.values() for key, name in names.items()}
         words = Words(api.language, self._zone, own, is_private=api.visitor.is_one_of("guest"))
-        words.officers = self._officers.names
+        words.officers, words.former_officers = self._officers.names, self._officers.former
         words.people = {
             f"dev:{self._example.get(hint, hint)}": zh if api.language == "zh" else en
             for hint, zh, en in self._people

@@ -34,7 +34,7 @@ FURTHER_PAGES = tuple(Page(path, "help", {}) for path in CHAPTERS if path != "/h
 _OPENED_BY = {page[1:]: path for path, pages in CHAPTERS.items() for page in pages.split()}
 _ONLY_FOR = {one.path: one.who for one in SECTIONS if one.who} | {
     "inbox": f"member {OFFICERS}",
-    "pending-acts": DECIDERS,
+    "pending-acts": f"{DECIDERS} case_officer",
     "figures": "secretary authority",
     "operator": "operator",
 }

@@ -2,7 +2,7 @@
 
 import asyncio
 import time
-from collections.abc import Mapping
+from collections.abc import Mapping, Set
 from contextlib import suppress
 
 from services.portal.api import Api, Refused
@@ -10,11 +10,12 @@ from services.portal.association import KEPT_SECONDS, RETRY_SECONDS, WAIT_SECOND
 
 
 class KnownOfficers:
-    """``names``: by the SHA-256 of the ``sub``. All who are signed in get the same answer, so they share it."""
+    """``names`` and ``former``: by the SHA-256 of the ``sub``. All who are signed in get the same answer, so they share it."""
 
     def __init__(self) -> None:
         self._old_at = float("-inf")
         self.names: Mapping[str, str] = {}
+        self.former: Set[str] = frozenset()
 
     async def refresh(self, api: Api, *, at_once: bool) -> None:
         """Read them again if they are old, or ``at_once``. If the API is away, the old ones stay."""
@@ -25,4 +26,5 @@ class KnownOfficers:
             async with asyncio.timeout(WAIT_SECONDS):
                 found = (await api.get("officers/names"))["items"]
             self.names = {one["digest"]: one["name"] for one in found}
+            self.former = {one["digest"] for one in found if one.get("has_left")}
             self._old_at = time.monotonic() + KEPT_SECONDS

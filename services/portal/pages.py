@@ -11,7 +11,7 @@ from services.portal.words import Words, table
 OFFICERS = "registrar secretary ballot_officer case_officer mediator"
 IN_BALLOTS = "member secretary ballot_officer authority"
 DECIDERS = "secretary registrar authority"
-WITH_ACTS = ("membership", "amendments", "notifications")
+WITH_ACTS = ("membership", "amendments", "notifications", "cases")
 """The services in which acts can wait for a second officer."""
 
 
@@ -101,6 +101,7 @@ AS_ISSUED = ": association?at={item[issued_at]}"
 FURTHER = {
     "circulars": {
         "notices": "secretary: notices?about_id={id}&kind=notifications.circular.issued.v1",
+        "documents": f"member {DECIDERS}: circulars/{{id}}/documents",
         "association_then": AS_ISSUED,
         "by_post": "secretary: members?lacks=contact_email&limit=1",
     },
@@ -196,7 +197,7 @@ REPLIES = Page(
 )
 
 UNIT_RECORD = Page("/members/{id}/record", "record", {**RECORD, "now": "register"}, "clearances/")
-MY_DATA = Page("/my-data", "my_data", {s: f"{s}-personal-data" for s in (*WITH_ACTS, "cases")})
+MY_DATA = Page("/my-data", "my_data", {s: f"{s}-personal-data" for s in WITH_ACTS})
 
 PAGES = (
     REPLIES,

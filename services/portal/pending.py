@@ -13,6 +13,7 @@ KEPT_BY = {
     "deletion-requests": "membership",
     **dict.fromkeys(("convention", "interpretations"), "amendments"),
     **dict.fromkeys(("circulars", "petitions"), "notifications"),
+    "case-results": "cases",
 }
 """The service with the acts about a page, by the first part of its path."""
 
@@ -23,7 +24,8 @@ async def read_waiting(api: Api, here: str) -> list[Any]:
     service = KEPT_BY.get(here.partition("/")[0])
     if service is None:
         return []
-    call = f"{DECIDERS}: {service}-pending-acts?waiting=true&limit=20&about={{here}}"
+    readers = "case_officer authority" if service == "cases" else DECIDERS
+    call = f"{readers}: {service}-pending-acts?waiting=true&limit=20&about={{here}}"
     found = await read(Page("/", "", {"acts": call}), api, {"query": "", "here": here}, set())
     return found["acts"]["items"] if found["acts"] else []
 

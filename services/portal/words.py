@@ -1,7 +1,7 @@
 """Dates, names and texts in the language of a page."""
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Set
 from datetime import date, datetime, timedelta
 from functools import cache, lru_cache
 from hashlib import sha256
@@ -72,6 +72,7 @@ class Words:
         self.private = private_names() if is_private else {}
         self.language = language
         self.officers: Mapping[str, str] = {}
+        self.former_officers: Set[str] = frozenset()
         self.people: Mapping[str, str] = {}
         self._zone = zone
         self._own = {} if own is None else own  # a page adds its choices later
@@ -94,6 +95,14 @@ class Words:
     def person(self, sub: str) -> str:
         """The name of the officer with this account. Others keep the account."""
         return self.officers.get(sha256(sub.encode()).hexdigest()) or self.people.get(sub, sub)
+
+    def author(self, sub: str) -> str:
+        """The same for an officer who entered something that a colleague confirms. It says if the officer has left."""
+        if sha256(sub.encode()).hexdigest() not in self.former_officers:
+            return self.person(sub)
+        return self.person(sub) + (
+            "（已离任）" if self.language == "zh" else " (no longer in office)"
+        )
 
     def act(self, call: str) -> tuple[Markup, Markup]:
         """The name of a call such as ``POST claims``, and what it does."""

@@ -16,13 +16,14 @@ async def empty_events(work: Work, deleted: DataDeleted) -> None:
         ("email", "application_id", {*deleted.application_ids}),
         ("name", "representative_id", {*deleted.representative_ids}),
         ("email", "member_id", members),
+        ("legal_representative", "member_id", {*deleted.returning_members}),
     )
     rows = await work.rows(
         """
         SELECT DISTINCT body FROM (
             SELECT body FROM outgoing_events UNION ALL SELECT body FROM outgoing_replays UNION ALL SELECT body FROM incoming_events
         ) AS stored
-        WHERE body ~ '"(email|name)": ?"[^"]' AND body LIKE ANY (CAST(:ids AS text[]))
+        WHERE body ~ '"(email|name|legal_representative)": ?"[^"]' AND body LIKE ANY (CAST(:ids AS text[]))
         """,
         ids=[f"%{id}%" for _, _, ids in fields for id in ids],
     )

@@ -70,6 +70,7 @@ class PendingActOut(View):
             "reasons": None,
             "allowed_actions": ["agreement", "declining"],
             "withheld_actions": [],
+            "author_dismissed": False,
         }
     )
 
@@ -96,6 +97,12 @@ class PendingActOut(View):
     reasons: str | None
     allowed_actions: list[str]
     withheld_actions: WithheldActions = ()
+    author_dismissed: Annotated[
+        bool,
+        Field(
+            description="True while it waits if its author has lost a role. Never if roles come from your own provider."
+        ),
+    ] = False
 
 
 KEPT: Any = {202: {"model": PendingActOut, "description": "It waits for another officer."}}
@@ -208,7 +215,8 @@ async def run_pending(request: Request, work: Work, act: PendingAct) -> Response
     await pending.save_pending(work, act)
     await pending.tell_of(work, service.pending_event, act)
     request.state.changed = urlsplit(response.headers.get("Location", "")).path or kept.path
-    await record_act(work, author, kept.operation, request.state.changed, request_id.get())
+    if service.records_acts:
+        await record_act(work, author, kept.operation, request.state.changed, request_id.get())
     return response
 
 
@@ -217,7 +225,14 @@ def _url_of(request: Request, act: PendingAct) -> str:
     return f"{state.public_url}/v1/{state.service.name}-pending-acts/{act.id}"
 
 
-def shown_act(request: Request, act: PendingAct, own: set[str], now: datetime) -> PendingActOut:
+def shown_act(
+    request: Request,
+    act: PendingAct,
+    own: set[str],
+    now: datetime,
+    *,
+    author_dismissed: bool = False,
+) -> PendingActOut:
     """An act with what the caller can do. ``own``: the members for which the caller has a mandate."""
     allowed, withheld = act.actions_of(request.state.actor, own, now)
     is_officer = bool(request.state.actor.roles)  # members read an act that is public
@@ -236,6 +251,7 @@ def shown_act(request: Request, act: PendingAct, own: set[str], now: datetime) -
         entered_by=SubjectOut.of(act.entered_by),
         decided_by=act.decided_by and SubjectOut.of(act.decided_by),
         allowed_actions=allowed,
+        author_dismissed=author_dismissed,
         withheld_actions=WithheldOut.all_of(withheld),
     )
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from datetime import date
+from datetime import date, datetime, timedelta
 from enum import StrEnum
 
 from shared.kernel.text import Text
@@ -95,3 +95,18 @@ class Finding:
     values: Mapping[str, str] = field(default_factory=dict)
     kept_because: KeptBecause | None = KeptBecause.RECORD
     kept_until: date | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class ListedDeletion:
+    """A line of the list of deletions. ``deploy/backups/deletion_list.py`` explains the fields."""
+
+    kind: PlaceKind
+    id: str
+    version: int
+    is_promised: bool = False
+    entered_at: datetime | None = None
+
+
+GRACE = timedelta(days=10)
+"""A new or shorter retention period deletes nothing for this long. Not even a backup undoes a deletion, so a mistake must be found before."""

@@ -30,6 +30,9 @@ RULE_NAMES: Mapping[str, Text] = {
         "申请办结后个人信息的保存期限", "Personal data of an application that is over"
     ),
     "keeping.contacts": Text("联系方式停用后的保存期限", "Contact details that are out of use"),
+    "keeping.reporters": Text(
+        "来信举报人姓名和地址的保存期限", "Name and address of a person who reported by letter"
+    ),
     "keeping.representatives": Text(
         "代表离任后个人信息的保存期限", "Personal data of a representative who has left"
     ),

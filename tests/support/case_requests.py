@@ -273,6 +273,11 @@ async def list_result_editions(world: World) -> Request:
     return Request("GET", f"{await _a_result(world)}/editions", Who.FULL)
 
 
+async def block_case_result(world: World) -> Request:
+    path = f"{await _a_result(world)}/blocking"
+    return Request("POST", path, Who.CASE_OFFICER, {"reasons": "误写了个人信息。"})
+
+
 async def read_supervision_pack(world: World) -> Request:
     return Request("GET", f"{await _a_result(world)}/supervision-pack", Who.FULL)
 
@@ -326,6 +331,7 @@ CASE_REQUESTS = (
     declare_recusal,
     take_back_recusal,
     list_result_editions,
+    block_case_result,
     read_case_result,
     issue_clearance,
     list_clearances,

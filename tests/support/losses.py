@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Literal
 
+from shared.contracts.cases import RegisterChangeRefused
 from shared.contracts.catalog import CATALOG, bindings_of
 from shared.messaging.bus import topic_matches
 
@@ -64,7 +65,7 @@ def _lost_events(rows: Rows) -> Iterator[str]:
             yield f"{listener} has not handled {len(announced - handled)} events of {publisher}"
         if handled - announced:
             yield f"{listener} has handled {len(handled - announced)} events that {publisher} did not publish"
-        if not announced:
+        if not announced and types != [RegisterChangeRefused.type]:  # only after an error
             yield f"{publisher} has published no events for {listener}"
 
 

@@ -30,10 +30,12 @@ class Mailbox:
         self.slow_recipients: set[str] = set()
         self.received: list[EmailMessage] = []
         self.url = ""
+        self.attempts = 0
 
     async def handle_MAIL(
         self, _server: Any, _session: Any, envelope: Envelope, address: str, options: Any
     ) -> str:
+        self.attempts += 1
         if address in self.refusals:
             return self.refusals[address]
         envelope.mail_from = address

@@ -18,6 +18,7 @@ from shared.db.work import Database, Work
 from shared.kernel.actor import Role, Scope, Subject
 from shared.service import Service
 from shared.settings import ServiceSettings, SuiteSettings
+from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
 from tests.support.register import MadeUpRegister
 from tests.support.suite import ISSUER, SUITE, RunningApp
@@ -60,6 +61,16 @@ class ServiceOffice:
         """Run a statement."""
         async with self.database.begin() as work:
             await work.run(text(statement), **values)
+
+    async def waits_for_lock(self, waiting: int = 1) -> None:
+        """Wait until at least ``waiting`` transactions wait for a lock."""
+        await eventually(
+            lambda: self.scalar(
+                "SELECT count(*) >= :waiting FROM pg_stat_activity"
+                " WHERE datname = current_database() AND wait_event_type = 'Lock'",
+                waiting=waiting,
+            )
+        )
 
     async def run_timer(self, name: str, *, in_a_race: bool = False) -> int:
         """Run a timer until nothing is due. Returns how many items it processed."""

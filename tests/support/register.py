@@ -67,6 +67,7 @@ class MadeUpRegister:
         *,
         since: date | None = None,
         into: str | None = None,
+        case: str | None = None,
     ) -> None:
         """End a unit's membership today, or with effect from the earlier day ``since``. ``into``: its successor."""
         self._enter(
@@ -75,7 +76,7 @@ class MadeUpRegister:
             period_id=self._period[member_id],
             ending=ending,
             effective_on=since or civil_day(self.now, ZONE),
-            ground_case_id=None,
+            ground_case_id=case,
             successor_member_id=into,
         )
 

@@ -40,7 +40,8 @@ class ProposalDraft:
         """The actions that ``actor`` can take."""
         if self.proposal_id is not None or not self.is_of(actor):
             return []
-        return ["change", "removal"] if is_outdated else ["submission", "change", "removal"]
+        always = ["change", "removal", "new-address"]
+        return always if is_outdated else ["submission", *always]
 
     def check_open_to(self, actor: Actor) -> None:
         """Check that ``actor`` may change, submit or discard it. Raises NotFound and DraftSubmitted."""

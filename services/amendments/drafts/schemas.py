@@ -71,7 +71,8 @@ class ProposalDraftOut(ListedDraftOut):
 
     version: int
     allowed_actions: Annotated[
-        list[str], Field(description="`submission`, `change` (PUT) and `removal` (DELETE).")
+        list[str],
+        Field(description="`submission`, `change` (PUT), `removal` (DELETE) and `new-address`."),
     ]
     member_id: Annotated[
         str | None, Field(description="The unit whose draft it is. Null for the organ.")

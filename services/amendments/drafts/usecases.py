@@ -19,8 +19,7 @@ from shared.kernel.versions import Expected
 
 async def draft_proposal(work: Work, actor: Actor, base_version: int, draft: Draft) -> str:
     """Keep a new draft for the caller's unit or for the organ, and return its id. Raises BaseOutdated and ChangesNotApplicable."""
-    id = f"pdr_{secrets.token_hex(ID_DIGITS // 2)}"  # other ids show their time, and can be guessed from a neighbour
-    content = await _fitted(work, base_version, draft)
+    id, content = _secret_id(), await _fitted(work, base_version, draft)
     await store.save_draft(
         work, ProposalDraft(id, subject_of(actor), actor.member_id, base_version, content, work.now)
     )
@@ -64,6 +63,20 @@ async def discard_draft(work: Work, draft_id: str, actor: Actor) -> None:
     """Delete a draft. Raises DraftSubmitted."""
     await _lock_own(work, draft_id, actor)
     await store.delete_draft(work, draft_id)
+
+
+async def replace_address(work: Work, draft_id: str, actor: Actor) -> str:
+    """Give a draft a new id, and return it. Raises DraftSubmitted."""
+    kept = await _lock_own(work, draft_id, actor)
+    await store.delete_draft(work, draft_id)
+    kept.id = _secret_id()
+    await _save_changed(work, kept)
+    return kept.id
+
+
+def _secret_id() -> str:
+    """Other ids show their time, and can be guessed from a neighbour."""
+    return f"pdr_{secrets.token_hex(ID_DIGITS // 2)}"
 
 
 async def _lock_own(work: Work, draft_id: str, actor: Actor) -> ProposalDraft:

@@ -15,7 +15,7 @@ from services.amendments.convention.store import get_version
 from services.amendments.desk import AmendmentsDesk, CurrentDesk
 from services.amendments.proposals.domain.allowed_actions import Standing
 from services.amendments.proposals.domain.entry_record import entry_record
-from services.amendments.proposals.domain.lifecycle import ProposalStatus
+from services.amendments.proposals.domain.lifecycle import ProposalAction, ProposalStatus
 from services.amendments.proposals.domain.proposal import Proposal
 from services.amendments.proposals.domain.vote import Choice
 from services.amendments.proposals.errors import OfficerVotes, ProposerPromulgates
@@ -37,6 +37,7 @@ from services.amendments.proposals.usecases.promulgations import promulgate
 from services.amendments.proposals.usecases.records import record_head, record_pieces
 from services.amendments.proposals.usecases.votes import Cast
 from shared.db.rows import from_row
+from shared.db.rulebooks import find_rulebook
 from shared.db.work import Database
 from shared.http.access import Access, MemberNotNamed, NoMandate, RepresentedNow, role
 from shared.http.bodies import LARGE_JSON
@@ -76,15 +77,24 @@ class ProposalsDesk(AmendmentsDesk):
 
     async def proposal(self, proposal_id: str, *, created: bool = False) -> ProposalOut:
         """One proposal. Raises NotFound."""
-        shown = self.listed_proposal(await self.row(proposal_id))
+        shown = await self.listed_proposal(await self.row(proposal_id))
         self.versioned(shown, shown.version)
         return self.created(shown) if created else shown
 
-    def listed_proposal(self, row: Any) -> ProposalOut:
+    async def proposals(self, rows: Page[Any]) -> Page[ProposalOut]:
+        """A page of proposals."""
+        items = [await self.listed_proposal(row) for row in rows.items]
+        return Page(items=items, next_cursor=rows.next_cursor)
+
+    async def listed_proposal(self, row: Any) -> ProposalOut:
         """A proposal in a list."""
         proposal = from_row(Proposal, row)
         standing, status = from_row(Standing, row), proposal.status_at(row.now)
         actions = standing.open_to(self.actor, proposal, status)
+        if ProposalAction.EXTENSION in actions:
+            rulebook = await find_rulebook(self.reading, proposal.rule.basis.rulebook_version)
+            if rulebook and not proposal.can_be_extended(rulebook, self.reading.zone):
+                actions.remove(ProposalAction.EXTENSION)
         acts_for_unit = self.actor.member_id is not None and not self.actor.only_reads
         if acts_for_unit and proposal.takes_objections(row.now):
             actions.append("objection-retraction" if row.objects else "objection")
@@ -154,15 +164,16 @@ async def list_proposals(
     if open_to_me and desk.actor.must_choose:
         raise MemberNotNamed
     given: dict[str, Any] = {"status": status.value} if status else {}
-    return await pager.page(
+    rows = await pager.page(
         desk.reading,
         views.proposals_shown(
             decided=not desk.sees_all, status=status is not None, open_to_me=open_to_me
         ),
-        desk.listed_proposal,
+        lambda row: row,
         **views.caller(desk.actor),
         **given,
     )
+    return await desk.proposals(rows)
 
 
 @router.get(
@@ -201,13 +212,14 @@ async def list_collisions(
     Proposals that change different paragraphs of a provision, or insert provisions under the same number, all become law.
     """
     rivals = await rivals_of(desk.reading, from_row(Proposal, await desk.row(proposal_id)))
-    return await pager.page(
+    rows = await pager.page(
         desk.reading,
         views.proposals_shown(decided=False, among=True),
-        desk.listed_proposal,
+        lambda row: row,
         **views.caller(desk.actor),
         ids=[rival.id for rival in rivals],
     )
+    return await desk.proposals(rows)
 
 
 @router.get(

@@ -11,6 +11,7 @@ from services.cases.docket.api import CurrentDesk
 from services.cases.docket.domain.allowed_actions import Steps
 from services.cases.docket.domain.lifecycle import DISPUTE, VIOLATION_CASE, Capacity, Procedure
 from services.cases.docket.schemas.views import MatterOut
+from services.cases.docket.store.alerts import count_conflicts_of_mediator
 from services.cases.docket.store.allowed_actions import matter_in
 from services.cases.docket.usecases.docket import capacities_of
 from services.cases.officers.schemas import DeclareConflict, RecusalOut, TakeConflictBack
@@ -51,6 +52,12 @@ class WorkloadOut(View):
         Field(description="For secretaries, registrars and mediators: each mediation's last day."),
     ]
     allowed_actions: list[Literal["stand-in-search"]]
+    mediations_with_conflict: Annotated[
+        int | None,
+        Field(
+            description="The number of mediations in which a party has appointed this person. Not for registrars: they can read mandates, and would learn the party."
+        ),
+    ] = None
 
 
 @router.get("/{officer_id}", dependencies=[Depends(COLLEAGUES)], summary="A colleague's matters")
@@ -67,7 +74,10 @@ async def read_workload(officer_id: OfficerId, desk: CurrentDesk) -> WorkloadOut
     mediations = await mediations_of(desk.reading, person)
     can_seek = actor.has(*SEEKERS) and not all(one.is_sought for one in mediations)
     sees_days = actor.has(*SEEKERS, Role.MEDIATOR)
+    sees_conflicts = sees_days and not actor.has(Role.REGISTRAR)
+    conflicts = await count_conflicts_of_mediator(desk.reading, str(person))
     return WorkloadOut(
+        mediations_with_conflict=conflicts if sees_conflicts else None,
         taken_on=taken_on,
         mediations_due_on=sorted(one.due_on for one in mediations) if sees_days else None,
         allowed_actions=["stand-in-search"] if can_seek else [],

@@ -4,6 +4,7 @@ A person who mediates for a unit cannot see its reports and cases, and an office
 A stand-in takes over a matter with its deadlines unchanged.
 """
 
+from collections.abc import Sequence
 from dataclasses import replace
 from hashlib import sha256
 from typing import Any, Literal, TypeVar
@@ -23,6 +24,7 @@ from services.cases.docket.domain.lifecycle import (
     procedure_of,
 )
 from services.cases.docket.domain.matter import Matter
+from services.cases.docket.store.alerts import conflicts_by
 from services.cases.docket.store.matters import (
     POOL,
     delete_participant,
@@ -31,6 +33,7 @@ from services.cases.docket.store.matters import (
     save_matter,
 )
 from services.cases.docket.store.outsiders import has_represented, named_for_judging, taken_on_by
+from services.cases.docket.usecases.alerts import notify_officers
 from services.cases.docket.usecases.docket import Content, capacities_of, join, leave, rejoin
 from services.cases.officers.errors import RepresentsUnit
 from services.cases.officers.store import (
@@ -153,6 +156,19 @@ async def check_represents_none(work: Work, subject: Subject, matter_id: str) ->
     """Raises RepresentsUnit. A declaration that there is no conflict of interest does not outweigh a mandate."""
     if await has_represented(work, subject, matter_id):
         raise RepresentsUnit
+
+
+async def alert_to_mandates(work: Work, representative_ids: Sequence[str]) -> None:
+    """Tell an officer whom a unit of their matter has appointed, and the colleagues.
+
+    Nobody is removed: a unit can appoint anybody, and could otherwise evict every officer.
+    """
+    for matter_id, holder in await conflicts_by(work, representative_ids):
+        is_dispute = procedure_of(matter_id) is DISPUTE
+        role: Literal["mediator", "case_officer"] = "mediator" if is_dispute else "case_officer"
+        await notify_officers(
+            work, "mandate_received", [matter_id], Subject.parse(holder), role=role
+        )
 
 
 async def separate_sides(

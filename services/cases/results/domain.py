@@ -20,6 +20,12 @@ NOT_AGREED = Publication(
 )
 """What members read until two officers stand by the words of a result."""
 
+SUPERSEDED = ResultText(
+    "本版已被此后的版本取代，其文字不再显示。",
+    "A later edition has replaced this one, and its text is no longer shown.",
+)
+"""What other members read of an edition that named a unit, once the latest edition names none."""
+
 FEWEST_SHOWN = 5
 MOST_OF_SUMMARY = 200
 _SENTENCE = re.compile(r"[。！？\n]|[.!?](?=\s+[A-Z“\"]|\s*$)")
@@ -46,6 +52,14 @@ def agreed_words(matter: Matter, reasons: str, *, has_four_eyes: bool) -> Addend
     unchanged = (Publication(ResultText(reasons)), Addendum(ResultText(reasons)))
     is_decided = latest.subject == ruling.subject or words in unchanged
     return words if is_decided or not has_four_eyes else None
+
+
+def instead_of_text(reasons: str) -> ResultText:
+    """What replaces a blocked text."""
+    return ResultText(
+        f"本处理结果的文字系误发，已被屏蔽。理由：{reasons}",
+        f"The text of this result was published by mistake, and is blocked. Reason: {reasons}",
+    )
 
 
 def beginning_of(text: str) -> str:

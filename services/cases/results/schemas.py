@@ -1,4 +1,4 @@
-"""Responses about closed cases, for members and the public."""
+"""Responses about closed cases, for members and the public, and the request to block a result."""
 
 from datetime import datetime
 from typing import Annotated, Literal
@@ -9,7 +9,8 @@ from services.cases.docket.domain.acts import Verdict
 from services.cases.docket.domain.lifecycle import Capacity
 from services.cases.docket.schemas.views import DIGEST, LONG_AGO, UNIT, URL, DeadlineOut
 from shared.contracts.cases import Measure
-from shared.http.views import View, shown
+from shared.http.strict import Body, Prose, Whole
+from shared.http.views import View, sent, shown
 from shared.kernel.provisions import PROVISION_ID_PATTERN
 
 _FORMS = (PROVISION_ID_PATTERN, r"^[a-z]{2,4}_[0-9a-z_]{1,30}$")
@@ -56,6 +57,9 @@ class ResultOut(View):
             "summary_zh": "经查，违反第十三条。",
             "summary_en": "Article 13 was infringed.",
             "left_before_cancellation": False,
+            "already_expelled": False,
+            "blocked_at": None,
+            "allowed_actions": [],
             "redactions": [],
             "days": 61,
             "missed_deadlines": 0,
@@ -104,6 +108,25 @@ class ResultOut(View):
         Verdict,
         Field(description="`discontinued`: it ended without a decision, and clears nobody."),
     ]
+    already_expelled: Annotated[
+        bool,
+        Field(
+            description="True if there is no measure because another case had expelled the unit."
+        ),
+    ]
+    blocked_at: Annotated[
+        datetime | None, Field(description="Set if the text is blocked. `text_zh` then says why.")
+    ]
+    allowed_actions: list[Literal["blocking"]]
+
+
+class BlockResult(Body):
+    """Which text is blocked, and why."""
+
+    model_config = sent({"reasons": "文中误写了用户的个人信息。"})
+
+    reasons: Annotated[Prose, Field(description="All members read this. Do not quote the text.")]
+    edition: Annotated[Whole | None, Field(ge=1, description="By default, all editions.")] = None
 
 
 class StepOut(View):

@@ -108,6 +108,9 @@ class OfficerNameOut(View):
 
     digest: str
     name: str
+    has_left: Annotated[
+        bool, Field(description="Show this to an officer who confirms what this one has entered.")
+    ]
 
 
 class OfficerNamesOut(View):
@@ -176,7 +179,11 @@ async def list_officer_names(desk: CurrentDesk) -> OfficerNamesOut:
     """For pages that show who did something. An officer without a name is left out."""
     return OfficerNamesOut(
         items=[
-            OfficerNameOut(digest=sha256(one.subject.sub.encode()).hexdigest(), name=one.name)
+            OfficerNameOut(
+                digest=sha256(one.subject.sub.encode()).hexdigest(),
+                name=one.name,
+                has_left=not one.is_in_office,
+            )
             for one in await read_officers(desk.reading)
             if one.name not in one.accounts
         ]

@@ -37,7 +37,10 @@ class RequestDeletion(Body):
     model_config = sent({"person_email": "li.min@unit.example"})
 
     person_email: Annotated[
-        Email | None, Field(description="An address of the person. The registrars check that.")
+        Email | None,
+        Field(
+            description="An address of the person. The registrars check that. The answer does not name the units in which only this address is found."
+        ),
     ] = None
     person_account: Annotated[
         Sub | None, Field(description="Only for registrars: `sub` at your own provider.")

@@ -5,7 +5,7 @@ Retention periods are house rules. None is set by default.
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from datetime import date, datetime, timedelta
+from datetime import date, datetime
 from enum import StrEnum
 
 from shared.kernel.actor import Actor, Issuer, Role, Subject
@@ -93,6 +93,11 @@ ELSEWHERE = (
 """What every answer names as kept, because registrars must not learn what other services have about a person."""
 
 
+def without_unit(finding: Finding) -> Finding:
+    """``finding`` without what shows which unit it is about."""
+    return Finding(finding.kind, kept_because=finding.kept_because)
+
+
 def last_day(asked_on: date, rulebook: Rulebook) -> date:
     """The last day for the answer."""
     return working_days_after(asked_on, WORKING_DAYS, rulebook.countries, rulebook.days)
@@ -148,6 +153,11 @@ class DeletionRequest:
             found.append((account, self.address))
         return list(dict.fromkeys(found))
 
+    @property
+    def is_own(self) -> bool:
+        """Whether the person entered it, and can therefore read the answer."""
+        return self.subject == self.entered_by
+
     def open_to(self, actor: Actor) -> list[str]:
         """What the caller can do with it."""
         has = {"registrar": actor.has(Role.REGISTRAR), "person": actor.subject == self.subject}
@@ -157,7 +167,7 @@ class DeletionRequest:
         """Keep the answer without the data. Only the account of a person who asked in person stays, so that they can read it."""
         self.status = REQUEST.after(self.status, action)
         self.findings = tuple(replace(finding, values={}) for finding in findings)
-        self.subject = self.subject if self.subject == self.entered_by else None
+        self.subject = self.subject if self.is_own else None
         self.address, self.answered_at = None, now
         self.version += 1
 
@@ -168,9 +178,6 @@ TERMS: Mapping[PlaceKind, str] = {
     PlaceKind.INVITATION: "keeping.representatives",
     PlaceKind.CONTACT: "keeping.contacts",
 }
-
-GRACE = timedelta(days=10)
-"""A new or shorter term deletes nothing for so long. Not even a backup undoes a deletion, so a mistake must be found before."""
 
 
 def has_terms(rulebook: Rulebook) -> bool:

@@ -4,13 +4,12 @@ A request needs two registrars.
 """
 
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from services.membership.personal_data import store
 from services.membership.personal_data.domain import (
     ELSEWHERE,
     ENTRUSTED_PART,
-    GRACE,
     PROMISED,
     REQUEST,
     UNSEARCHED,
@@ -21,6 +20,7 @@ from services.membership.personal_data.domain import (
     has_terms,
     is_outdated_after_grace,
     last_day,
+    without_unit,
 )
 from services.membership.personal_data.errors import AlreadyRequested
 from services.membership.personal_data.store import (
@@ -42,7 +42,7 @@ from shared.db.work import Reading, Work
 from shared.kernel.actor import Actor, Issuer, Role, Subject, subject_of
 from shared.kernel.ids import new_id, short_id
 from shared.kernel.pending import Change, Question
-from shared.kernel.personal import Finding, PlaceKind
+from shared.kernel.personal import GRACE, Finding, ListedDeletion, PlaceKind
 from shared.kernel.terms import civil_day
 from shared.kernel.text import Text
 
@@ -79,6 +79,7 @@ async def _delete(work: Work, places: Sequence[Place]) -> None:
         representative_ids=ids[PlaceKind.MANDATE],
         former_contacts=[id for id in ids[PlaceKind.CONTACT] if id not in last],
         last_contacts=sorted(last),
+        returning_members=await store.members_applied_for(work, applications),
     )
     await empty_events(work, deleted)
     await work.announce(deleted)
@@ -118,6 +119,16 @@ async def findings_of(reading: Reading, request: DeletionRequest, issuer: Issuer
     return [*places.values(), *(one for one in record if one.kind is not PlaceKind.ACT), *ELSEWHERE]
 
 
+async def _answer_to(reading: Reading, request: DeletionRequest, issuer: Issuer) -> list[Finding]:
+    """The findings for the answer. Anybody can name any address, so what only that address finds does not show its unit."""
+    findings = await findings_of(reading, request, issuer)
+    if not request.is_own or request.address is None:
+        return findings
+    own = await findings_of(reading, replace(request, address=None), issuer)
+    others = {(one.kind, one.kept_because): without_unit(one) for one in findings if one not in own}
+    return [*others.values(), *own]
+
+
 async def _places(reading: Reading, identities: Iterable[Identity]) -> dict[Place, Finding]:
     rulebook, today = await rulebook_in_force(reading), await reading.read_today()
     return {
@@ -148,8 +159,10 @@ class Requesting:
     async def submit(self, subject: Subject | None, address: str | None) -> DeletionRequest:
         """Enter a request, and tell the registrars. Raises AlreadyRequested."""
         work, own = self.work, subject_of(self.by)
-        if subject == own and await open_requests(work, Actor(own)):
-            raise AlreadyRequested
+        if subject == own:
+            await store.lock_requests_of(work, own)
+            if await open_requests(work, Actor(own)):
+                raise AlreadyRequested
         rulebook = await rulebook_in_force(work)
         request = DeletionRequest(
             id=new_id("drq"),
@@ -170,7 +183,7 @@ class Requesting:
         request = await get_request(work, request_id, self.by)
         REQUEST.after(request.status, RequestAction.DELETION)
         found = await _places(work, request.identities(self.issuer))
-        findings = await findings_of(work, request, self.issuer)
+        findings = await _answer_to(work, request, self.issuer)
         now = [place for place in found if found[place].kept_because is None]
         later = [place for place in found if found[place].kept_because in PROMISED]
         if now or later:
@@ -224,14 +237,23 @@ async def delete_outdated(work: Work) -> int:
     return len(due)
 
 
-async def repeat_deletions(work: Work, listed: Sequence[tuple[PlaceKind, str, int, bool]]) -> int:
-    """Carry out the deletions that a restored database does not know, also of what is still in use there.
+async def repeat_deletions(work: Work, listed: Sequence[ListedDeletion]) -> int:
+    """Carry out the deletions that a restored database does not know, also of what is still in use there. Promises are renewed.
 
-    ``listed``: kind, id, version, and whether the deletion is only promised. Then it is promised again.
-    None is carried out twice: after a restoration, the register gives its lost versions to other changes.
+    A line with ``entered_at`` applies only to the contact that was entered then. Any other line is carried out once.
     """
-    done = {Place(*one[:3]) for one in listed if not one[3]}
-    missing = sorted(done.difference(await list_deletions(work)))
-    await delete_places(work, missing)
-    await note_deletions(work, [Place(*one[:3]) for one in listed if one[3]], waiting=True)
+    exact = [one for one in listed if one.entered_at]
+    present = await store.contacts_entered_at(work, [one.id for one in exact])
+    matching = [one for one in exact if present.get(_place_of(one)) == one.entered_at]
+    others = [one for one in listed if not one.entered_at]
+    missing = {_place_of(one) for one in others if not one.is_promised}
+    missing -= set(await list_deletions(work))
+    missing |= {_place_of(one) for one in matching if not one.is_promised}
+    await delete_places(work, sorted(missing))
+    promised = [_place_of(one) for one in (*others, *matching) if one.is_promised]
+    await note_deletions(work, promised, waiting=True)
     return len(missing)
+
+
+def _place_of(listed: ListedDeletion) -> Place:
+    return Place(listed.kind, listed.id, listed.version)

@@ -114,6 +114,7 @@ periods = Table(
     Column("ended_on", Date),
     Column("ended_at", Instant),
     Column("ended_version", Integer),
+    Column("is_joined", Boolean, nullable=False, server_default=text("false")),
     CheckConstraint("(ending_id IS NULL) = (ended_on IS NULL)", name="ended_whole"),
     CheckConstraint("ended_on >= opened_on", name="ends_after_it_opens"),
 )

@@ -10,7 +10,7 @@ from sqlalchemy import Row
 from services.notifications.association.domain import MOST_BYTES
 from services.notifications.circulars.domain.blocking import check_not_blocked
 from services.notifications.circulars.domain.circular import Circular, CircularCategory
-from services.notifications.circulars.domain.lifecycle import CircularStatus
+from services.notifications.circulars.domain.lifecycle import CircularAction, CircularStatus
 from services.notifications.circulars.schemas.circulars import (
     MOST_NAMED,
     CircularOut,
@@ -21,7 +21,7 @@ from services.notifications.circulars.schemas.circulars import (
     ScheduleCircular,
 )
 from services.notifications.circulars.store import reach
-from services.notifications.circulars.store.circulars import documents_of
+from services.notifications.circulars.store.circulars import documents_of, was_reminded_today
 from services.notifications.circulars.tables import CIRCULAR_FILES
 from services.notifications.circulars.usecases import blocking, circulars
 from services.notifications.desk import NotificationsDesk
@@ -45,9 +45,11 @@ from shared.kernel.errors import NotFound
 class CircularsDesk(NotificationsDesk):
     """Shows circulars."""
 
-    def circular(self, circular: Circular, *, created: bool = False) -> CircularOut:
+    async def circular(self, circular: Circular, *, created: bool = False) -> CircularOut:
         """A circular with the fields that the caller may see."""
-        shown = CircularOut.of(circular, self.actor, self.url)
+        can_remind = CircularAction.REMINDER in circular.open_to(self.actor.roles)
+        reminded = can_remind and await was_reminded_today(self.reading, circular.id)
+        shown = CircularOut.of(circular, self.actor, self.url, reminded_today=reminded)
         self.versioned(shown, circular.version)
         return self.created(shown) if created else shown
 
@@ -57,6 +59,7 @@ class CircularsDesk(NotificationsDesk):
             from_row(Circular, row),
             self.actor,
             self.url,
+            reminded_today=self.is_secretary and row.reminded_today,
             addressed=row.addressed if self.is_secretary else None,
             acknowledged=row.acknowledged if self.is_secretary else None,
         )
@@ -72,6 +75,7 @@ WRITING, SENDING, FOLLOWING, ARCHIVE = (
 )
 MEMBERS = Access(roles=frozenset({Role.SECRETARY}), scope=Scope.CIRCULARS)
 READERS = replace(MEMBERS, after_exit=True)
+READERS_AND_APPROVERS = replace(READERS, roles=READERS.roles | {Role.REGISTRAR, Role.AUTHORITY})
 WRITERS = role(Role.SECRETARY)
 
 router = APIRouter(
@@ -93,7 +97,7 @@ CircularId = Annotated[str, id_path("cir")]
 async def draft_circular(body: DraftCircular, desk: CurrentCircularsDesk) -> CircularOut:
     """Only the secretary sees a draft. Members see a circular when it is issued (Art. 19)."""
     draft = await circulars.draft_circular(desk.work, body.content(), body.slip)
-    return desk.circular(draft, created=True)
+    return await desk.circular(draft, created=True)
 
 
 @router.get(
@@ -135,11 +139,17 @@ async def list_circulars(
 
 
 @router.get(
-    "/{circular_id}", dependencies=[Depends(READERS)], summary="One circular", tags=[ARCHIVE]
+    "/{circular_id}",
+    dependencies=[Depends(READERS_AND_APPROVERS)],
+    summary="One circular",
+    tags=[ARCHIVE],
 )
 async def read_circular(circular_id: CircularId, desk: CurrentCircularsDesk) -> CircularOut:
-    """The content of an issued circular never changes, unless it is `blocked`. `corrected_by` is the id of the circular that corrects it."""
-    return desk.circular(await reach.get_circular(desk.reading, circular_id, desk.actor))
+    """The content of an issued circular never changes, unless it is `blocked`. `corrected_by` is the id of the circular that corrects it.
+
+    Registrars and the authority can read it only while a request to block it waits for approval.
+    """
+    return await desk.circular(await blocking.read_circular(desk.reading, circular_id, desk.actor))
 
 
 @router.put(
@@ -155,7 +165,7 @@ async def edit_circular(
     desk: CurrentCircularsDesk,
 ) -> CircularOut:
     """Only a draft can be edited. A correction must have the same kind of audience as the corrected circular."""
-    return desk.circular(
+    return await desk.circular(
         await circulars.edit_circular(desk.work, circular_id, body.content(), expected, body.slip)
     )
 
@@ -181,7 +191,7 @@ async def discard_circular(
     circular_id: CircularId, expected: RequiredIfMatch, desk: CurrentCircularsDesk
 ) -> CircularOut:
     """A discarded draft is kept. If it was a correction, another correction can be drafted."""
-    return desk.circular(await circulars.discard_circular(desk.work, circular_id, expected))
+    return await desk.circular(await circulars.discard_circular(desk.work, circular_id, expected))
 
 
 @router.post(
@@ -204,7 +214,7 @@ async def schedule_circular(
     scheduled = await circulars.schedule_circular(
         desk.work, circular_id, body.issue_at, desk.actor, expected
     )
-    return desk.circular(scheduled)
+    return await desk.circular(scheduled)
 
 
 @router.post(
@@ -217,7 +227,9 @@ async def unschedule_circular(
     circular_id: CircularId, expected: RequiredIfMatch, desk: CurrentCircularsDesk
 ) -> CircularOut:
     """The circular becomes a draft again."""
-    return desk.circular(await circulars.unschedule_circular(desk.work, circular_id, expected))
+    return await desk.circular(
+        await circulars.unschedule_circular(desk.work, circular_id, expected)
+    )
 
 
 @router.post(
@@ -233,7 +245,7 @@ async def issue_circular(
 
     It can then no longer be edited or recalled, only corrected (Art. 19).
     """
-    return desk.circular(
+    return await desk.circular(
         await circulars.issue_circular(desk.work, circular_id, desk.actor, expected)
     )
 
@@ -261,7 +273,7 @@ async def correct_circular(
     correction = await circulars.correct_circular(
         desk.work, circular_id, expected, body.mistake if body else None
     )
-    return desk.circular(correction, created=True)
+    return await desk.circular(correction, created=True)
 
 
 @router.post(
@@ -274,7 +286,7 @@ async def remind_of_circular(
     circular_id: CircularId, expected: RequiredIfMatch, desk: CurrentCircularsDesk
 ) -> CircularOut:
     """Possible once a day. Members also get a reminder three days before the last day, and one on the day after it."""
-    return desk.circular(await circulars.remind_of_circular(desk.work, circular_id, expected))
+    return await desk.circular(await circulars.remind_of_circular(desk.work, circular_id, expected))
 
 
 documents_router = APIRouter(
@@ -328,12 +340,14 @@ async def add_circular_document(
     return CircularDocumentOut.from_row(row, object="circular_document")
 
 
-@documents_router.get("", dependencies=[Depends(READERS)], summary="A circular's documents")
+@documents_router.get(
+    "", dependencies=[Depends(READERS_AND_APPROVERS)], summary="A circular's documents"
+)
 async def list_circular_documents(
     circular_id: CircularId, desk: CurrentCircularsDesk
 ) -> CircularDocumentsOut:
     """For everyone who can read the circular."""
-    await reach.get_circular(desk.reading, circular_id, desk.actor)
+    await blocking.read_circular(desk.reading, circular_id, desk.actor)
     return CircularDocumentsOut(
         items=[
             CircularDocumentOut.from_row(row, object="circular_document")
@@ -344,7 +358,7 @@ async def list_circular_documents(
 
 @documents_router.get(
     "/{id}",
-    dependencies=[Depends(READERS)],
+    dependencies=[Depends(READERS_AND_APPROVERS)],
     summary="Download a document of a circular",
     response_class=Response,
     responses=FILE_RESPONSE,
@@ -353,7 +367,7 @@ async def download_circular_document(
     circular_id: CircularId, id: DocumentId, desk: CurrentCircularsDesk, request: Request
 ) -> Response:
     """For everyone who can read the circular."""
-    circular = await reach.get_circular(desk.reading, circular_id, desk.actor)
+    circular = await blocking.read_circular(desk.reading, circular_id, desk.actor)
     check_not_blocked(circular.blocked, id)
     row = await CIRCULAR_FILES.get(desk.reading, id, circular_id=circular_id)
     return download(request.app.state.database, CIRCULAR_FILES.chunks, id, row.size, row.title)
@@ -399,7 +413,7 @@ async def block_circular(
     Title, hash and reasons stay, and so do the files. The addressees are told, and need not acknowledge it. What was delivered
     cannot be called back.
     """
-    return desk.circular(await blocking.block_text(desk.work, circular_id, body.reasons))
+    return await desk.circular(await blocking.block_text(desk.work, circular_id, body.reasons))
 
 
 @blocking_router.post(
@@ -412,4 +426,6 @@ async def block_circular_document(
 
     Its title and hash move to `blocked` of the circular. The addressees are told. What was downloaded cannot be called back.
     """
-    return desk.circular(await blocking.block_document(desk.work, circular_id, id, body.reasons))
+    return await desk.circular(
+        await blocking.block_document(desk.work, circular_id, id, body.reasons)
+    )

@@ -1,6 +1,16 @@
 """The tables of notices, their addressees and read marks. The other subjects add their tables to its ``metadata``."""
 
-from sqlalchemy import CheckConstraint, Column, ForeignKey, Index, Integer, String, Table
+from sqlalchemy import (
+    Boolean,
+    CheckConstraint,
+    Column,
+    ForeignKey,
+    Index,
+    Integer,
+    String,
+    Table,
+    text,
+)
 
 from services.notifications.notices.domain.notice import (
     AudienceKind,
@@ -101,6 +111,7 @@ muted_categories = Table(
     Column("member_id", IdText, primary_key=True),
     Column("channel", EnumText(MuteChannel), primary_key=True),
     Column("category", EnumText(NoticeCategory), primary_key=True),
+    Column("by_link", Boolean, nullable=False, server_default=text("false")),
     CheckConstraint("category IN ('register', 'proposal')", name="category_optional"),
     comment="The optional categories that a member does not want in its inbox or by e-mail.",
 )

@@ -106,6 +106,7 @@ LIST_ID = f"fup_{'0' * ID_DIGITS}"
 
 async def delete_copies(work: Work, event: DataDeleted) -> None:
     """Remove what events, letters, notices and logs repeat of it. The hashes of notices stay in the public log."""
+    await store.empty_names_of_returns(work, event.returning_members)
     await empty_events(work, event)
     await store.delete_contacts(work, event.last_contacts)
     await store.empty_former_contacts(work, [*event.former_contacts, *event.last_contacts])

@@ -87,7 +87,11 @@ def pending_router(service: str) -> APIRouter:
         )
         represented = request.app.state.service.represented
         own = await pending.members_of(reading, represented, actor, (a for a, _ in found.items))
-        items = [shown_act(request, act, own, now) for act, now in found.items]
+        orphaned = await pending.with_dismissed_author(reading, (a for a, _ in found.items))
+        items = [
+            shown_act(request, act, own, now, author_dismissed=act.id in orphaned)
+            for act, now in found.items
+        ]
         return Page(items=items, next_cursor=found.next_cursor)
 
     @router.get(
@@ -100,7 +104,8 @@ def pending_router(service: str) -> APIRouter:
         actor, represented = request.state.actor, request.app.state.service.represented
         act, now = await pending.get_pending(reading, act_id, actor)
         own = await pending.members_of(reading, represented, actor, [act])
-        shown = shown_act(request, act, own, now)
+        is_orphaned = bool(await pending.with_dismissed_author(reading, [act]))
+        shown = shown_act(request, act, own, now, author_dismissed=is_orphaned)
         kept = await pending.find_request(reading, act) if actor.roles else None
         if kept and kept.body and media_type_in(kept.headers.get("content-type")) == JSON:
             shown.entered = json.loads(kept.body)

@@ -29,6 +29,17 @@ OTHERWISE = {
         ),
         "`test_personal_data` sends these forms",
     ),
+    **dict.fromkeys(
+        (
+            "case-results/{number}/blocking",
+            *(
+                f"cases-pending-acts/{{act_id}}/{act}"
+                for act in ("agreement", "declining", "retraction")
+            ),
+        ),
+        "`test_result_blocking` sends these forms",
+    ),
+    "proposal-drafts/{draft_id}/new-address": "`test_draft_addresses` sends this form",
     "officers/self/codes": "sign-in by e-mail calls it: see `test_officers`",
     "mailbox/reports": "sign-in by e-mail calls it: see `test_stand_ins_and_mailbox_failure`",
     "receivers/bounces": "for the mail server",

@@ -14,10 +14,14 @@ from deploy.declared import services
 from deploy.demo.member_list import invented_member_list
 from deploy.docker.databases import migrate
 from deploy.issuer import DevelopmentIssuer
+from services.membership.register.errors import AlreadyMember
 from services.notifications.sealing import Keyring
 from services.notifications.settings import NotificationsSettings
-from shared.db.work import Database
+from shared.contracts.base import Event, envelope
+from shared.db.work import Database, Work
 from shared.kernel.actor import Role
+from shared.kernel.ids import new_id
+from shared.messaging.handler import each
 from shared.messaging.memory import MemoryBus
 from shared.messaging.rabbit import queue_name
 from shared.service import Part, application_of
@@ -26,6 +30,7 @@ from tests.support.endpoints import many_endpoints
 from tests.support.events import an_event
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
+from tests.support.parts import hear
 from tests.support.ports import free_port
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.suite import running
@@ -66,7 +71,7 @@ async def check() -> Result:
 async def test_a_complete_deployment_passes(deployment: Mailbox) -> None:
     result = await check()
     assert "✗" not in result.output
-    assert result.output.count("✓") == 10
+    assert result.output.count("✓") == 11
     assert result.exit_code == 0
     assert deployment.received == []
 
@@ -104,6 +109,19 @@ async def test_parts_that_should_have_acted_long_ago_are_named_while_their_servi
         return (await check()).exit_code == 0
 
     await eventually(passes)
+
+
+async def test_a_refused_event_is_named(deployment: Mailbox) -> None:
+    service = services()[0]
+    async with running(service, MemoryBus(), parts={Part.API}) as membership:
+        async with membership.database.begin() as work:
+            event = envelope(an_event(), id=new_id("evt"), sequence=1, time=work.now)
+        await hear(membership.database, {type(an_event()): [each(refuse)]}, [event])
+        assert "✗ events: 1 refused in membership." in (await check()).output
+
+
+async def refuse(_work: Work, _event: Event) -> None:
+    raise AlreadyMember
 
 
 async def test_everything_that_is_wrong_is_named_at_once(

@@ -40,3 +40,13 @@ tests:
           - {labels: '{alertname="GongyueDatabaseFull", service="cases"}', value: 1}
           - {labels: '{alertname="GongyueClock", service="cases"}', value: 1}
           - {labels: '{alertname="GongyueClock", service="membership"}', value: 1}
+
+  - name: a refused event is reported
+    interval: 30s
+    input_series:
+      - {series: 'incoming_refused{service="membership"}', values: 0 1x4}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="GongyueEventsRefused"}', value: 1}

@@ -14,6 +14,7 @@ from services.cases.docket.domain.acts import NOTHING, Due, Said
 from services.cases.docket.domain.docket import content_digest, head_after
 from services.cases.docket.domain.lifecycle import (
     DISPUTE,
+    HANDLERS,
     INSPECTION,
     STORED_AS,
     VIOLATION_CASE,
@@ -27,6 +28,7 @@ from services.cases.docket.domain.news import outcome_of, term_of
 from services.cases.docket.domain.reporters import addresses_to_tell
 from services.cases.docket.domain.rules import Act, check, lent_to
 from services.cases.docket.domain.secrecy import leaves_the_organ
+from services.cases.docket.domain.suspension import goes_on
 from services.cases.docket.domain.terms import deadlines_after, last_day_for_units
 from services.cases.docket.domain.watched_days import lines_in
 from services.cases.docket.errors import HasAnotherCapacity, SourceUnknown, WrongCapacity
@@ -35,6 +37,7 @@ from services.cases.docket.store.acts import as_json
 from services.cases.docket.store.documents import Exhibit, add_exhibits
 from services.cases.docket.store.visibility import CallerTraits, holders, is_from_outside
 from services.cases.docket.store.watched_days import watch_lines
+from services.cases.docket.usecases.alerts import notify_officers
 from services.cases.docket.usecases.documents import checked_for_filing
 from services.cases.docket.usecases.expulsions import follow_case
 from services.cases.docket.usecases.secrecy import keep_secrets
@@ -47,7 +50,7 @@ from shared.contracts.cases import (
 )
 from shared.db.rulebooks import find_rulebook, rulebook_in_force
 from shared.db.work import Work
-from shared.kernel.actor import Actor
+from shared.kernel.actor import Actor, Subject
 from shared.kernel.chain import EMPTY_HEAD
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
@@ -231,12 +234,24 @@ async def _announce(
     await work.announce(DocketSealed(matter_id=matter.id, entry=entry.number, head=matter.head))
     if matter.procedure is INSPECTION:
         return  # its audience is told in other words
+    if entry.member_id and goes_on(matter, work.today) > work.today:
+        await _alert_to_submission(work, matter)
     for address in addresses_to_tell(matter, readers, entry.subject):
         await work.announce(ReporterAddressed(matter_id=matter.id, email=address))
     if recipients := matter.recipients_of(readers, entry.member_id):
         said = entry.said
         reminder = said if entry.action is Action.REMINDER and isinstance(said, Due) else None
         await tell_units(work, matter, recipients, said, changed, reminder)
+
+
+async def _alert_to_submission(work: Work, matter: Matter) -> None:
+    """No deadline runs in a suspended case, so no officer would look at it. Further entries of the unit cause no new alert."""
+    *earlier, _ = (entry for entry in matter.entries if entry.subject)
+    if earlier[-1].member_id is None:
+        handlers = [
+            Subject.parse(h) for capacity in sorted(HANDLERS) for h in matter.holders_of(capacity)
+        ]
+        await notify_officers(work, "waiting_case_answered", [matter.id], *handlers)
 
 
 async def tell_units(

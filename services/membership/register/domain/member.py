@@ -90,6 +90,11 @@ class Member:
         return self.periods[-1] if self.periods and self.periods[-1].is_running else None
 
     @property
+    def memberships(self) -> list[Period]:
+        """The periods as people see them: two that were joined are one."""
+        return [period for period in self.periods if not period.is_joined]
+
+    @property
     def is_member(self) -> bool:
         """True if the last period has no recorded ending."""
         return self.current is not None
@@ -107,7 +112,7 @@ class Member:
     @property
     def cancellation_deciders(self) -> frozenset[Subject]:
         """Everyone who took part in a cancellation that ended one of the periods."""
-        return frozenset().union(*(p.ended.deciders for p in self.periods if p.ended))
+        return frozenset().union(*(p.ended.deciders for p in self.memberships if p.ended))
 
     def running(self, now: datetime) -> Period:
         """The period that is running at ``now``. Raises NotMember."""

@@ -196,7 +196,11 @@ class SettledEnding:
 
 @dataclass(slots=True)
 class Period:
-    """A membership period, from ``opened_at`` until the ending ``ended`` takes effect."""
+    """A membership period, from ``opened_at`` until the ending ``ended`` takes effect.
+
+    ``is_joined``: its cancellation was annulled after the unit had joined again, so the next period has taken over its days. It
+    remains, without any day, because its mandates refer to it and must not revive.
+    """
 
     id: str
     opened_on: date
@@ -206,6 +210,7 @@ class Period:
     application_id: str | None = None
     ended: AnnouncedEnding | None = None
     ended_version: int | None = None
+    is_joined: bool = False
 
     @property
     def is_running(self) -> bool:

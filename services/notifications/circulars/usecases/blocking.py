@@ -3,10 +3,14 @@
 from collections.abc import Sequence
 from typing import Any
 
-from services.notifications.circulars.domain.blocking import Block, check_not_blocked
+from services.notifications.circulars.domain.blocking import (
+    Block,
+    check_not_blocked,
+    instead_of_text,
+)
 from services.notifications.circulars.domain.circular import Circular
 from services.notifications.circulars.errors import RosterNotReady
-from services.notifications.circulars.store import blocking, circulars
+from services.notifications.circulars.store import blocking, circulars, reach
 from services.notifications.circulars.store.replies import erase_slip
 from services.notifications.circulars.tables import CIRCULAR_FILES
 from services.notifications.mail.store import letters
@@ -18,8 +22,8 @@ from shared.contracts.membership import BulletinPublished
 from shared.contracts.notifications import CircularBlocked, CircularCorrected
 from shared.db.pending import ask_second
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.work import Work
-from shared.kernel.actor import Role
+from shared.db.work import Reading, Work
+from shared.kernel.actor import Actor, Role
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 from shared.kernel.pending import Change, Question
@@ -39,6 +43,8 @@ async def block_text(work: Work, circular_id: str, reasons: str) -> Circular:
         for one in editions
         if one.content.body == circular.content.body and not one.is_text_blocked
     ]
+    ids = [one.id for one in editions], [one.id for one in same]
+    await blocking.erase_responses(work, *ids, circular.content.body, instead_of_text(reasons))
     for one in same:
         if one.issued_at:
             digest = entry_of_notice(await blocking.notice_about(work, one.id)).digest
@@ -64,6 +70,15 @@ async def block_document(work: Work, circular_id: str, document_id: str, reasons
                 same[one.id] = one
     await _block(work, circular, list(same.values()), reasons, file.title)
     return circular
+
+
+async def read_circular(reading: Reading, circular_id: str, actor: Actor) -> Circular:
+    """A circular that ``actor`` can read. Officers who can approve a block read it while the request waits. Raises NotFound."""
+    if not actor.roles or actor.has(Role.SECRETARY):
+        return await reach.get_circular(reading, circular_id, actor)
+    if not await blocking.is_block_waiting(reading, circular_id):
+        raise NotFound
+    return await reach.get_any_circular(reading, circular_id)
 
 
 async def _with_editions(work: Work, circular_id: str) -> tuple[Circular, list[Circular]]:

@@ -39,7 +39,7 @@ from shared.db.rulebooks import rulebook_in_force
 from shared.db.work import Reading, Work
 from shared.kernel.actor import Actor, Subject, subject_of
 from shared.kernel.ids import new_id
-from shared.kernel.terms import civil_day, end_of, start_of
+from shared.kernel.terms import civil_day, end_of
 from shared.kernel.versions import Expected
 
 
@@ -213,7 +213,7 @@ async def remind_of_circular(work: Work, circular_id: str, expected: Expected) -
     """Remind the members that have not acknowledged a circular. Raises NotAllowedNow, and RemindedToday."""
     circular = await _lock_expected(work, circular_id, expected)
     circular.remind(work.now)
-    if await circulars.was_reminded_of(work, circular_id, start_of(work.today, work.zone)):
+    if await circulars.was_reminded_today(work, circular_id):
         midnight = end_of(work.today, work.zone)
         raise RemindedToday(retry_after=ceil((midnight - work.now).total_seconds()))
     await circulars.save_circular(work, circular)

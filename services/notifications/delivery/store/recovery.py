@@ -139,7 +139,7 @@ async def skip_waiting(work: Work, time: timedelta) -> None:
 async def _release_hold(work: Work, endpoint_id: str) -> None:
     """Let an endpoint have requests now: the word of its owner is newer than the ``Retry-After`` of its receiver.
 
-    Call it before deliveries are changed, because the delivery worker also locks the queue first.
+    Call it before deliveries are changed: ``endpoints/store.py`` has the lock order.
     """
     await work.run(
         "UPDATE webhook_queues SET held_until = NULL WHERE endpoint_id = :endpoint_id",
@@ -154,7 +154,7 @@ _RECOVERING = (
     .where(webhook_endpoints.c.recovering_after.is_not(None))
     .order_by(webhook_endpoints.c.recovering_after)
     .limit(1)
-    .with_for_update(skip_locked=True)
+    .with_for_update(key_share=True, skip_locked=True)
 )
 
 

@@ -13,6 +13,7 @@ from zoneinfo import ZoneInfo
 from services.notifications.notices.domain.notice import Notice, NoticeCategory, Wording
 from shared.kernel.association import ANY_SERVER, WIDTH, Sender, from_header, signed
 from shared.kernel.terms import civil_day
+from shared.kernel.text import Text
 
 ISSUED = "发布日期 Issued on: {day}"
 LEAVE = "退订此类邮件 Unsubscribe from e-mail of this kind"
@@ -117,9 +118,27 @@ def _signature_in_html(sender: Sender) -> str:
 def _parts(notice: Notice) -> Iterator[tuple[str, str]]:
     """Title and body in each language."""
     body = Wording("", "") if notice.category is NoticeCategory.CASE else notice.body
-    yield notice.title.zh, body.zh
-    if notice.title.en:
-        yield notice.title.en, body.en or ""
+    due = deadline_of(notice)
+    if not notice.title.en:
+        yield notice.title.zh, "\n\n".join(filter(None, (body.zh, *due)))
+    else:
+        yield notice.title.zh, "\n\n".join(filter(None, (body.zh, due.zh)))
+        yield notice.title.en, "\n\n".join(filter(None, (body.en, due.en)))
+
+
+def deadline_of(notice: Notice) -> Text:
+    """The sentence with the last day to acknowledge a notice or to reply to it. Empty if there is none."""
+    if notice.acknowledge_by is None or notice.category is NoticeCategory.CASE:
+        return Text("", "")
+    day = notice.acknowledge_by.on
+    zh, en = (
+        ("填写回执", "Please reply")
+        if notice.questions
+        else ("确认收悉", "Please acknowledge receipt")
+    )
+    return Text(
+        f"请最迟于{day.year}年{day.month}月{day.day}日{zh}。", f"{en} by {day.day} {day:%B %Y}."
+    )
 
 
 def _paragraphs(text: str) -> str:

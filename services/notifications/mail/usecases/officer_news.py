@@ -1,12 +1,13 @@
 """All officers hear by e-mail when one comes, goes or is changed. The authority and operators have no inbox for a notice."""
 
 from services.notifications.mail.store.officer_emails import read_copies
-from services.notifications.mail.usecases.letters import HOME, write_at_once
+from services.notifications.mail.usecases.letters import HOME, write_at_once, write_letter
 from services.notifications.mail.usecases.officer_emails import WITH_INBOX
 from services.notifications.notices.domain.announcement import Announcement
 from services.notifications.notices.wording import OFFICER_CHANGED, email_parts
 from shared.contracts.membership import OfficerChanged
 from shared.db.work import Work
+from shared.kernel.actor import Role
 from shared.kernel.addresses import is_mail_address
 from shared.kernel.roles import in_words
 
@@ -45,3 +46,11 @@ async def write_of_code(work: Work, officer_id: str, news: Announcement) -> None
         if (one.id == officer_id or has_no_inbox) and is_mail_address(one.account):
             link = news.link if one.roles else HOME
             await write_at_once(work, f"ofc-{work.event_id}-{number}", one.account, texts, link)
+
+
+async def write_to_authority(work: Work, news: Announcement) -> None:
+    """Write to each officer of the supervising authority, in office hours."""
+    texts = list(zip(news.title, news.body, strict=True))
+    for number, one in enumerate(await read_copies(work)):
+        if Role.AUTHORITY in (one.roles or ()) and is_mail_address(one.account):
+            await write_letter(work, f"ofc-{work.event_id}-{number}", one.account, texts, news.link)

@@ -138,10 +138,10 @@ async def read_notice(reading: Reading, notice_id: str) -> Notice:
 
 
 async def digest_of_text(reading: Reading, notice_id: str) -> str:
-    """A value that changes when the text of a notice is blocked."""
+    """A value that changes when the text of a notice is blocked, or its deadline moves."""
     return str(
         await reading.value(
-            "SELECT md5(CAST(body AS text)) FROM notices WHERE id = :id", id=notice_id
+            "SELECT md5(concat(body, acknowledge_by)) FROM notices WHERE id = :id", id=notice_id
         )
     )
 

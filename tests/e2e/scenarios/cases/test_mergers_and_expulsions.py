@@ -190,3 +190,18 @@ async def test_the_second_cancellation_counts_when_the_first_is_annulled(suite: 
         await story.do(story.officer(4), second, "reconsideration", **ANNULLED, **SAID)
         await story.days(1)
         assert await grounds(story, A) == [None]
+
+
+async def test_a_second_expulsion_does_not_say_that_the_unit_had_left(suite: Suite) -> None:
+    async with association(suite, 2) as story:
+        first, second = [await story.case(A) for _ in range(2)]
+        await to_decide(story, first, second)
+        for case, effect in ((first, "ended"), (second, "moot")):
+            await story.do(story.officer(2), case, "decision", measure="cancellation", **SAID)
+            await effects(story, case, effect)
+        await story.do(story.officer(2), second, "publication", text={"zh": "违反第十三条。"})
+        result = (await story.unit(B).get("/v1/case-results"))["items"][0]
+        assert (result["left_before_cancellation"], result["already_expelled"]) == (False, True)
+        page = await Reader.of_unit(suite, story.units[B]).text(page_of(result))
+        assert "already expelled" in page
+        assert "had left" not in page

@@ -158,7 +158,10 @@ async def test_an_officer_who_proposed_supported_or_voted_cannot_extend_the_ball
     too_long = await office.ballot_officer.ask("POST", path, body, headers=headers)
     assert code_of(too_long) == (422, "extension_too_long")
     body["last_day"] = too_long.json()["latest_on"]
+    assert "extension" in (await office.ballot_officer.get(path_of(ballot)))["allowed_actions"]
     extended = await office.ballot_officer.post(path, body, headers=headers)
+    (listed,) = await office.ballot_officer.pages("/v1/proposals")
+    assert "extension" not in extended["allowed_actions"] + listed["allowed_actions"]
     assert extended["closes_at"] > ballot["closes_at"]
     assert [extension["reason"] for extension in extended["extensions"]] == ["停电"]
     office.register.appoint(units[5], Subject(ISSUER, "ballot officer"), Scope.VOTE)

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from shared.contracts.cases import ApprovalAdvanced, OfficerAddressed
+from shared.contracts.cases import OfficerAddressed, OfficersAlerted
 from shared.db.rulebooks import keep_rulebook
 from shared.kernel.actor import Role
 from tests.integration.cases.docket.test_approvals import HARSH, MILD, shown
@@ -40,7 +40,7 @@ async def tasks(office: CaseOffice, officer: int) -> list[Any]:
 
 
 async def notices(office: CaseOffice) -> list[str]:
-    return [event["stage"] for event in await office.announced(ApprovalAdvanced.type)]
+    return [event["stage"] for event in await office.announced(OfficersAlerted.type)]
 
 
 async def emails(office: CaseOffice) -> list[tuple[str, str, str]]:

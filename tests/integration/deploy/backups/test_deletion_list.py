@@ -70,6 +70,29 @@ def test_a_backup_adds_to_the_list_and_no_deletion_is_repeated_twice(
     assert value(url, "SELECT count(*) FROM deletions WHERE deleted_at IS NULL") == 1
 
 
+def test_a_register_version_that_is_reused_after_a_restore_names_no_other_contact(
+    full: Urls, tmp_path: Path
+) -> None:
+    url, file = full["membership"], tmp_path / LIST
+    first = "SELECT 'contact', member_id, entered_version, now() FROM particulars LIMIT 1"
+    execute(url, f"INSERT INTO deletions {first}")
+    listed = "(member_id, entered_version) IN (SELECT id, version FROM deletions)"
+    execute(url, f"UPDATE particulars SET contact_email = '' WHERE {listed}")
+    gongyue("backup", tmp_path / "new.zip")
+    (line,) = map(json.loads, lines_in(file))
+    come_back = "UPDATE particulars SET contact_email = 'a@unit.example' WHERE contact_email = ''"
+
+    execute(url, come_back)
+    assert "repeated: 1" in gongyue("repeat-deletions", file)
+    assert value(url, EMPTIED) == 1, "although the database lists this version as deleted"
+
+    execute(url, come_back)
+    execute(url, "DELETE FROM deletions")
+    file.write_text(json.dumps(line | {"entered_at": "2020-01-01T00:00:00Z"}))
+    assert "repeated: 0" in gongyue("repeat-deletions", file)
+    assert value(url, EMPTIED) == 0, "this version was entered at another time"
+
+
 def test_a_damaged_list_stops_a_restoration_and_a_missing_one_is_named(
     empty: Urls, tmp_path: Path
 ) -> None:

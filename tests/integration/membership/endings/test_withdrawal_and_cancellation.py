@@ -349,16 +349,26 @@ async def test_annulled_cancellation_does_not_take_effect(
     assert (await office.public.get(unit.path))["status"] == "member"
 
 
-async def test_annulment_is_refused_if_the_unit_is_a_member_again(
-    office: Office,
-) -> None:
-    """The event stays in the event inbox as refused."""
+async def test_annulment_after_a_readmission_joins_the_two_periods(office: Office) -> None:
     unit = await office.member()
+    since = (await office.public.get(unit.path))["member_since"]
+    await office.advance(10 * DAY)
     decided = await office.cancel(unit, deciders=[])
+    await office.advance(DAY)
+    in_the_gap = await office.today()
+    await office.advance(10 * DAY)
     await office.member(unit)
-    (event,) = await office.tell(office.cases, office.annulment_of(decided, "never_ceased"))
-    assert await office.status_of(event) == ("refused", "already_member")
+    for _ in range(2):
+        (event,) = await office.tell(office.cases, office.annulment_of(decided, "never_ceased"))
+        assert (await office.status_of(event))[0] == "done"
+    (period,) = (await office.registrar.get(f"{unit.path}/history"))["periods"]
+    assert (period["opened_on"], period["ground_case_id"]) == (since, None)
+    assert (await office.public.get(unit.path))["member_since"] == since
     assert (await office.public.get("/v1/register"))["members_count"] == 1
+    assert len(await office.public.pages(f"/v1/members?as_of={in_the_gap}")) == 1
+    *_, readmitted, joined = await office.announced(MemberAcceded)
+    assert joined.data["period_id"] == readmitted.data["period_id"]
+    assert joined.data["effective_on"] == since
 
 
 async def test_annulment_that_restores_a_membership_closes_the_units_open_application(

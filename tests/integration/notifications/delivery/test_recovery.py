@@ -1,11 +1,13 @@
 """Members get webhooks again that they lost or missed, or read the events themselves."""
 
+import asyncio
 import json
 from datetime import timedelta
 
 import pytest
 
 from services.notifications.delivery.store.gauges import GAUGES
+from services.notifications.delivery.store.recovery import recover_endpoints
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.owners import (
     CIRCULAR,
@@ -181,3 +183,27 @@ async def test_an_endpoint_is_disabled_after_five_days_of_failures(office: Offic
             "SELECT body FROM outgoing_events WHERE type = :type", type=DISABLED
         )
         assert json.loads(event)["data"]["member_id"] == unit
+
+
+async def test_a_redelivery_during_a_recovery_causes_no_deadlock(office: Office) -> None:
+    """The redelivery holds the queue and waits for its delivery. The recovery then takes the endpoint and waits for the queue."""
+    unit = await office.member()
+    async with owners_of(office) as owners:
+        made, owner = await owners.endpoint(unit), owners.of(unit)
+        since = await office.scalar("SELECT clock_timestamp()") - timedelta(seconds=1)
+        await office.issue()
+        await owners.idle()
+        (delivery,) = [d for d in await owners.log(unit, made) if d["type"] == CIRCULAR]
+    await owner.post(f"{path_of(made)}/recovery", {"since": since.isoformat()}, expect=202)
+    async with asyncio.TaskGroup() as both, office.database.begin() as work:
+        await work.run("SELECT FROM webhook_deliveries FOR UPDATE")
+        both.create_task(owner.post(f"{path_of(delivery)}/redelivery", expect=202))
+        await office.waits_for_lock()
+        both.create_task(recover(office))
+        await office.waits_for_lock(2)
+    assert not (await owner.get(path_of(made)))["is_recovering"]
+
+
+async def recover(office: Office) -> None:
+    async with office.database.begin() as work:
+        assert await recover_endpoints(work)

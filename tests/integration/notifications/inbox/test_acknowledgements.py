@@ -166,6 +166,8 @@ async def test_the_secretary_reminds_by_hand_at_most_once_a_day(office: Office) 
     await _acknowledge(office, done)
     assert "reminder" in circular["allowed_actions"]
     reminded = await office.act(circular, "/reminder")
+    (listed,) = await office.secretary.pages("/v1/circulars")
+    assert "reminder" not in reminded["allowed_actions"] + listed["allowed_actions"]
     (body,) = await office.scalar(
         "SELECT array_agg(body) FROM outgoing_events WHERE type = :type", type=DUE
     )
@@ -181,6 +183,7 @@ async def test_the_secretary_reminds_by_hand_at_most_once_a_day(office: Office) 
         True,
     )
     await office.go_to_office_hours()
+    assert "reminder" in (await office.secretary.get(path_of(circular)))["allowed_actions"]
     await office.act(reminded, "/reminder")
     plain = await office.issue()
     assert "reminder" not in plain["allowed_actions"]

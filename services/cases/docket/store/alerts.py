@@ -1,0 +1,91 @@
+"""Queries for what needs the attention of officers but has no deadline."""
+
+from collections.abc import Sequence
+from typing import Any
+
+from sqlalchemy import ColumnElement, literal_column, text
+
+from services.cases.docket.domain.lifecycle import ENDED, HANDLERS, OVER, PROCEDURES, WAITING
+from services.cases.docket.store.outsiders import listed
+from shared.db.work import Reading, Work
+
+
+async def is_hidden_from_an_officer(work: Work, matter_ids: Sequence[str]) -> bool:
+    """True if an officer has declared a conflict of interest with a unit in one of these matters."""
+    found: bool = await work.value(
+        """
+        SELECT EXISTS (
+            SELECT FROM matters AS m JOIN recusals AS r ON r.unit = ANY (m.units)
+            WHERE m.id = ANY (:ids) AND r.lifted_at IS NULL AND cardinality(r.kinds) = :all_kinds
+        )
+        """,
+        ids=list(matter_ids),
+        all_kinds=len(PROCEDURES),
+    )
+    return found
+
+
+_CONFLICTS = f"""
+    SELECT p.matter_id, p.holder, p.capacity, r.member_id, r.representative_id, r.valid_from
+    FROM participants AS p JOIN matters AS m ON m.id = p.matter_id LEFT JOIN officers AS o ON o.subject = p.holder
+    JOIN roster_mandates AS r ON r.member_id = ANY (m.units)
+        AND r.subject IN (p.holder, split_part(p.holder, ' ', 1) || ' ' || o.account)
+    WHERE p.until IS NULL AND p.capacity IN ({listed(HANDLERS)}) AND m.status NOT IN ({listed(OVER)})
+      AND coalesce(least(r.valid_until, r.removed_at), 'infinity') > p.since
+"""  # noqa: S608 - only names of capacities and statuses
+"""SQL: the officers of open matters who have had a mandate of one of its units since their assignment."""
+
+CONFLICTS: ColumnElement[Any] = literal_column(
+    f"""(
+    SELECT json_agg(DISTINCT jsonb_build_object('holder', holder, 'capacity', capacity, 'member_id', member_id))
+    FROM ({_CONFLICTS}) AS conflict WHERE matter_id = matters.id
+    )"""  # noqa: S608 - a constant
+)
+"""SQL: those of one matter, or null."""
+
+_BY_MANDATE = text(
+    f"SELECT DISTINCT matter_id, holder FROM ({_CONFLICTS}) AS conflict WHERE representative_id = ANY (:ids)"  # noqa: S608
+)
+
+
+async def conflicts_by(reading: Reading, representative_ids: Sequence[str]) -> Sequence[Any]:
+    """The ``matter_id`` and the ``holder`` of each conflict of interest that these mandates cause."""
+    return await reading.rows(_BY_MANDATE, ids=representative_ids)
+
+
+_IN_MEDIATIONS = text(
+    f"SELECT count(DISTINCT matter_id) FROM ({_CONFLICTS}) AS conflict WHERE holder = :holder AND capacity = 'mediator'"  # noqa: S608
+)
+
+
+async def count_conflicts_of_mediator(reading: Reading, holder: str) -> int:
+    """The number of mediations in which this person has got a mandate from a party."""
+    count: int = await reading.value(_IN_MEDIATIONS, holder=holder)
+    return count
+
+
+_OPEN_ALERTS = text(
+    f"""
+    SELECT matter_id, 'conflict_of_interest' AS rule FROM ({_CONFLICTS}) AS c
+    WHERE NOT EXISTS (
+        SELECT FROM docket_entries AS e WHERE e.matter_id = c.matter_id AND e.entered_at > c.valid_from
+          AND (e.action = 'note' AND e.subject <> c.holder OR e.action = 'session' AND c.capacity = 'mediator'))
+    UNION
+    SELECT m.id, 'violation.new_submission' FROM matters AS m
+    WHERE 'authority' = ANY (m.visible_to) AND m.status NOT IN ({listed(ENDED)})
+      AND CAST(timezone(:zone, procedure_now()) AS date) < (
+        SELECT CAST(details ->> 'until' AS date) FROM docket_entries
+        WHERE matter_id = m.id AND action = 'extension' AND details ->> 'deadline' = '{WAITING}' ORDER BY number DESC LIMIT 1)
+      AND (SELECT member_id FROM docket_entries
+           WHERE matter_id = m.id AND subject IS NOT NULL ORDER BY number DESC LIMIT 1) IS NOT NULL
+    """  # noqa: S608 - constants
+)
+
+
+async def open_alerts(reading: Reading) -> Sequence[Any]:
+    """The ``matter_id`` and the ``rule`` of each alert that no officer has answered.
+
+    A colleague's note answers a conflict of interest, and so does a mediator's session with the parties. Any entry of an officer
+    answers a unit's submission in a suspended case.
+    """
+    return await reading.rows(_OPEN_ALERTS)

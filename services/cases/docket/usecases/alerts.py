@@ -1,0 +1,62 @@
+"""Notifies case officers and mediators of what needs their attention but has no deadline, such as an approval."""
+
+from collections.abc import Sequence
+from typing import Literal
+
+from services.cases.docket.domain.lifecycle import procedure_of
+from services.cases.docket.store.alerts import is_hidden_from_an_officer
+from services.cases.docket.store.matters import get_matter
+from shared.contracts.cases import AlertStage, OfficerAddressed, OfficersAlerted
+from shared.db.officers import copy_of
+from shared.db.work import Work
+from shared.kernel.actor import Actor, Role, Subject, subject_of
+from shared.kernel.addresses import is_mail_address
+from shared.kernel.errors import NotFound
+from shared.kernel.ids import new_id
+
+
+async def notify_officers(
+    work: Work,
+    stage: AlertStage,
+    matter_ids: Sequence[str],
+    *people: Subject,
+    role: Literal["case_officer", "mediator"] = "case_officer",
+) -> None:
+    """Put a notice into the inbox of ``role``, and e-mail a link to ``people``.
+
+    All officers with a role share one inbox. So the notice names no matter, and is left out if one of them must not know of the matter.
+    """
+    if not await is_hidden_from_an_officer(work, matter_ids):
+        await work.announce(OfficersAlerted(turn_id=new_id("trn"), role=role, stage=stage))
+    for person in people:
+        await _write_to(work, Actor(person, frozenset({Role(role)})), stage, matter_ids)
+
+
+async def _write_to(
+    work: Work, person: Actor, stage: AlertStage, matter_ids: Sequence[str]
+) -> None:
+    officer = await copy_of(work, subject_of(person))
+    if officer is None or not is_mail_address(officer.account):
+        return
+    if officer.roles is not None and person.roles.isdisjoint(officer.roles):
+        return
+    for matter_id in matter_ids:
+        if await _can_see(work, person, matter_id):
+            await work.announce(
+                OfficerAddressed(
+                    turn_id=new_id("trn"),
+                    email=officer.account,
+                    stage=stage,
+                    kind=procedure_of(matter_id).path,
+                    matter_id=matter_id,
+                )
+            )
+            return
+
+
+async def _can_see(work: Work, officer: Actor, matter_id: str) -> bool:
+    try:
+        await get_matter(work, matter_id, officer)
+    except NotFound:
+        return False
+    return True

@@ -1,0 +1,54 @@
+"""Agenda entries without a deadline: a conflict of interest, or a unit's submission in a suspended case."""
+
+from functools import cache
+from typing import Any
+
+from sqlalchemy import ARRAY, Select, Text, any_, bindparam, or_, select
+
+from services.cases.docket.domain.lifecycle import DISPUTE, Capacity, procedure_of
+from services.cases.docket.store.alerts import open_alerts
+from services.cases.docket.store.views import IS_TAKEN, IS_TAKEN_BY_CALLER, title_for
+from services.cases.docket.store.visibility import CallerTraits, caller, visible_to
+from services.cases.docket.tables import matters
+from shared.db.work import Reading
+from shared.kernel.actor import Actor, Role
+from shared.kernel.agenda import Due
+from shared.kernel.rulebook import Basis
+from shared.kernel.terms import end_of
+
+
+@cache
+def _visible(sight: CallerTraits) -> Select[Any]:
+    return select(
+        *matters.c["id", "rulebook_version"],
+        or_(IS_TAKEN_BY_CALLER, ~IS_TAKEN).label("is_mine"),
+        title_for(sight, of_any_kind=True),
+    ).where(
+        matters.c.id == any_(bindparam("ids", type_=ARRAY(Text))),
+        visible_to(sight, of_any_kind=True),
+        or_(~matters.c.id.startswith(DISPUTE.prefix), IS_TAKEN_BY_CALLER),
+    )
+
+
+async def alerts_for(reading: Reading, actor: Actor) -> list[Due]:
+    """The open alerts in the matters that an officer or a mediator can see. Each is due today."""
+    alerts = await open_alerts(reading) if actor.has(Role.CASE_OFFICER, Role.MEDIATOR) else ()
+    if not alerts:
+        return []
+    ids = [alert.matter_id for alert in alerts]
+    rows = await reading.rows(_visible(CallerTraits.of(actor)), ids=ids, **caller(actor))
+    seen, ends_at = {row.id: row for row in rows}, end_of(await reading.read_today(), reading.zone)
+    found = []
+    for alert in (alert for alert in alerts if alert.matter_id in seen):
+        row, is_dispute = seen[alert.matter_id], procedure_of(alert.matter_id) is DISPUTE
+        due = Due(
+            path=f"{procedure_of(row.id).path}/{row.id}",
+            title_zh=row.title,
+            basis=Basis(alert.rule, "21" if is_dispute else "22", row.rulebook_version),
+            ends_at=ends_at,
+            binds=(Capacity.MEDIATOR if is_dispute else Capacity.ORGAN,),
+            is_mine=row.is_mine or alert.rule == "conflict_of_interest",
+            then=None,
+        )
+        found.append(due)
+    return found

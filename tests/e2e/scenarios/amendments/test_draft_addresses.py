@@ -1,0 +1,36 @@
+"""The secret address of a draft does not outlive a mandate."""
+
+import pytest
+
+from deploy.demo.caller import path_of
+from tests.e2e.scenarios.amendments.test_proposal_drafts import drafted
+from tests.support.association import association
+from tests.support.reader import Reader, page_of
+from tests.support.topologies import Suite
+from tests.support.world import a_mandate
+
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
+
+
+async def test_a_former_representative_loses_the_address(suite: Suite) -> None:
+    async with association(suite, 1) as story:
+        unit = story.units[0]
+        chief, agent = Reader.of_unit(suite, unit), Reader(suite, "agent", member=unit)
+        mandate = await chief.api.post(
+            f"/v1/members/{unit}/representatives", a_mandate("agent"), 201
+        )
+        await story.days(1)
+        draft = await drafted(agent, "art_9", "新的条文。")
+        await chief.api.post(f"{path_of(mandate)}/removal")
+        await story.days(1)
+        data = (await Reader(suite, "agent").file("/en/my-data.json")).decode()
+        assert '"draft"' in data
+        assert draft["id"] not in data
+
+        page = page_of(draft)
+        assert "Replace the address" in await chief.text(page)
+        sent = await chief.send(page, f"POST {page[1:]}/new-address")
+        await story.public().get(path_of(draft), expect=404)
+        new = await story.public().get(sent.headers["location"].replace("/en/", "/v1/"))
+        assert (new["changes"], new["title"]) == (draft["changes"], draft["title"])
+        assert [one["id"] for one in await chief.api.pages("/v1/proposal-drafts")] == [new["id"]]

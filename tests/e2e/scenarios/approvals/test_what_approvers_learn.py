@@ -1,0 +1,123 @@
+"""An approver learns that an act waits, what it is about, and that its author has gone."""
+
+from collections.abc import AsyncIterator
+from functools import partial
+
+import pytest
+import pytest_asyncio
+
+from deploy.demo.caller import path_of
+from shared.contracts.amendments import AmendmentsActAdvanced
+from shared.db.mandates import represented_members
+from shared.db.pending import call_authority
+from shared.kernel.actor import Role
+from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import EVIDENCE, saying
+from tests.support.association import with_convention
+from tests.support.case_stages import REPORTED
+from tests.support.deleting import Office
+from tests.support.mailbox import mailbox
+from tests.support.postgres import TestPostgres
+from tests.support.reader import Reader, page_of
+from tests.support.topologies import embedded
+from tests.support.world import a_circular
+
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
+
+AUTHORITY = "liu@authority.example"
+CALL = partial(call_authority, event=AmendmentsActAdvanced, represented=represented_members())
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def office(postgres: TestPostgres) -> AsyncIterator[Office]:
+    officers = f"li@association.example secretary registrar, wang@association.example registrar, {AUTHORITY} authority"
+    async with mailbox() as mails:
+        with pytest.MonkeyPatch.context() as patch:
+            patch.setenv("GONGYUE_OFFICERS", officers)
+            patch.setenv("NOTIFICATIONS_SMTP_URL", mails.url)
+            patch.setenv("NOTIFICATIONS_MAIL_FROM", "office@association.example")
+            async with embedded(postgres) as suite:
+                await with_convention(suite)
+                yield Office(suite, postgres, mails)
+
+
+async def test_a_registrar_reads_a_circular_only_while_its_block_waits(office: Office) -> None:
+    await office.admit("chief@reader.example")
+    secretary, registrar = office.first.api, office.second
+    circular = await secretary.post("/v1/circulars", a_circular(), 201)
+    files = f"{path_of(circular)}/documents"
+    file = await secretary.post(f"{files}?title=list.txt", content=b"names", expect=201)
+    await secretary.post(f"{path_of(circular)}/issue", headers={"If-Match": "*"})
+    paths = (path_of(circular), files, f"{files}/{file['id']}")
+
+    async def answers() -> set[int]:
+        return {(await registrar.api.ask("GET", path)).status_code for path in paths}
+
+    assert await answers() == {404}
+    waits = await secretary.post(f"{paths[0]}/blocking", {"reasons": "误发。"}, 202)
+    assert await answers() == {200}
+    assert page_of(circular) in await registrar.html(page_of(waits))
+    page = await registrar.text(page_of(circular))
+    assert circular["body"]["zh"] in page
+    assert "list.txt" in page
+    await registrar.api.act(waits, "declining", {"reasons": "无须屏蔽。"})
+    assert await answers() == {404}
+
+
+async def test_an_approver_sees_that_the_author_was_dismissed(office: Office) -> None:
+    first, second = office.first.api, office.second.api
+    _, unit = await office.admit("chief@dissolved.example")
+    new = {
+        "name": "赵强",
+        "account": "zhao@association.example",
+        "roles": ["secretary", "registrar"],
+    }
+    await second.agree(await first.post("/v1/officers", new, 202))
+    await office.suite.advance(1)
+    author = Reader(office.suite, new["account"], Role.SECRETARY, Role.REGISTRAR).api
+    waits = await author.post("/v1/interpretations", saying("inspection.answer_term", days=41), 409)
+    await author.act(await author.get(unit), "dissolution", EVIDENCE)
+    (ending,) = await first.pages("/v1/endings")
+    act = f"/v1{page_of(waits)}"
+    assert not (await second.get(act))["author_dismissed"]
+
+    await dismiss(office, new["account"])
+    assert (await second.get(act))["author_dismissed"]
+    assert "has been dismissed" in await office.second.text(page_of(waits))
+    assert "赵强 (no longer in office)" in await office.second.text(page_of(ending))
+    await second.act(await second.get(act), "declining", {"reasons": "提交人已离任。"})
+
+
+async def dismiss(office: Office, account: str) -> None:
+    (officer,) = (
+        o for o in await office.first.api.pages("/v1/officers") if o["account"] == account
+    )
+    act = f"POST {page_of(officer)[1:]}/dismissal"
+    sent = await office.first.send(page_of(officer), act, reasons="离职。", etag="*")
+    waits = sent.headers["location"].removeprefix("/en")
+    await office.second.done(waits, f"POST {waits[1:]}/agreement")
+    await office.suite.advance(1)
+    await office.second.html(page_of(officer))  # this page reads the officers again at once
+
+
+async def test_the_authority_gets_email_about_acts_that_only_it_can_approve(office: Office) -> None:
+    chief, _ = await office.admit("chief@reporter.example")
+    _, other = await office.admit("chief@reported.example")
+    before = len(office.mails.to(AUTHORITY))
+    await chief.post("/v1/reports", {"respondent": other.rpartition("/")[2], **REPORTED}, 201)
+    rule = saying("inspection.answer_term", days=42)
+    waits = await office.first.api.post("/v1/interpretations", rule, 409)
+    assert await office.run("amendments", CALL) == 0, "a colleague can approve it"
+    await office.suite.advance(3)
+    assert len(office.mails.to(AUTHORITY)) == before
+
+    await office.run("amendments", wang_leaves)
+    for _ in range(2):
+        await office.run("amendments", CALL)
+    await office.suite.advance(3)
+    await office.has_mail(AUTHORITY, "")
+    (email,) = office.mails.to(AUTHORITY)[before:]
+    assert page_of(waits) in email.get_body(("plain",)).get_content()
+
+
+async def wang_leaves(work) -> None:
+    await work.run("UPDATE officers SET roles = '{}' WHERE account = 'wang@association.example'")

@@ -1,0 +1,260 @@
+"""After a deletion or a block, no column of any database has the text, except those listed here.
+
+Every text field of a request gets its own marker. A new field fails these tests until it is marked or listed as kept.
+"""
+
+from collections.abc import Iterator, Mapping
+from secrets import randbelow, token_hex
+from typing import Any
+
+import pytest
+
+from deploy.demo.association import CONDUCT
+from deploy.demo.caller import Caller, path_of
+from deploy.demo.member_list import invented_identifier
+from services.cases.reports.usecases import delete_outdated_senders
+from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import saying
+from tests.e2e.scenarios.membership.test_personal_data import LONG_AGO, asked, office
+from tests.support.association import Story, story_of
+from tests.support.case_stages import REPORTED
+from tests.support.deleting import DRAW, Office
+from tests.support.eventually import eventually
+from tests.support.mistake_requests import REFUSAL
+from tests.support.reader import Reader
+from tests.support.traces import traces
+from tests.support.world import a_circular, a_mandate, completed
+
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
+
+__all__ = ["office"]
+
+WHY = {"reasons": "It had personal data."}
+
+ACCOUNT = "An account stays, because the register's hash chain covers it."
+OF_THE_UNIT = "It describes the company, not a person."
+IN_THE_DOCKET = "Dockets never change."
+NAMES_THE_BLOCK = "A block erases the text. The title and the audience say what was blocked."
+KEPT_FIELDS = {
+    "/v1/applications": {
+        **dict.fromkeys(("entrusted.subject", "legal_representative_subject"), ACCOUNT),
+        **dict.fromkeys(("identifier", "particulars.group", "particulars.sectors"), OF_THE_UNIT),
+        **dict.fromkeys(("particulars.legal_name_en", "particulars.legal_name_zh"), OF_THE_UNIT),
+    },
+    "/v1/members/{member_id}/representatives": {"subject": ACCOUNT},
+    "/v1/members/{member_id}/invitations": {},
+    "/v1/reports": dict.fromkeys(("allegations", "documents", "respondent", "text"), IN_THE_DOCKET),
+    "/v1/violation-cases/{id}/publication": {},
+    "/v1/circulars": dict.fromkeys(("audience", "title"), NAMES_THE_BLOCK),
+}
+"""The text fields of each request that no deletion or block covers, with the reason."""
+
+KEPT_COLUMNS = {"cases.docket_entries.details": IN_THE_DOCKET}
+"""Where the marker of a blocked result remains."""
+
+
+class Markers(dict[str, str]):
+    """A unique text for each field, made when it is first used."""
+
+    def __missing__(self, field: str) -> str:
+        digits = f"{randbelow(10**10):010}"
+        word = "".join("bcdfghjkmn"[int(digit)] for digit in digits)
+        if field.endswith("email"):
+            word += "@marker.example"
+        return self.setdefault(field, f"1{digits}" if field.endswith("phone") else word)
+
+    async def found(self, office: Office) -> dict[str, set[str]]:
+        """The columns that have each marker."""
+        found = {field: await traces(office.urls, marker) for field, marker in self.items()}
+        return {field: columns for field, columns in found.items() if columns}
+
+    async def check_stored(self, office: Office, *routes: str) -> None:
+        """Every text field of these requests has a marker or a reason, and every marker is in a database."""
+        document = (await office.suite.http.get("/openapi.json")).json()
+        for route in routes:
+            body = document["paths"][route]["post"]["requestBody"]["content"]["application/json"]
+            fields = set(text_fields(body["schema"], document["components"]["schemas"]))
+            kept = tuple(f"{name}." for name in KEPT_FIELDS[route])
+            assert {f for f in fields if not f"{f}.".startswith(kept)} <= self.keys(), route
+        assert (await self.found(office)).keys() == self.keys()
+
+
+def text_fields(schema: Mapping[str, Any], named: Mapping[str, Any], at: str = "") -> Iterator[str]:
+    if "$ref" in schema:
+        yield from text_fields(named[schema["$ref"].rpartition("/")[2]], named, at)
+    for other in (*schema.get("anyOf", ()), *schema.get("oneOf", ()), schema.get("items")):
+        yield from text_fields(other, named, at) if other else ()
+    for name, field in schema.get("properties", {}).items():
+        yield from text_fields(field, named, f"{at}.{name}".lstrip("."))
+    is_text = schema.get("type") == "string" and not schema.keys() & {"enum", "const"}
+    if is_text and schema.get("format") not in ("date", "date-time"):
+        yield at
+
+
+def key() -> dict[str, str]:
+    """With this header the response is stored, which is one more copy."""
+    return {"Idempotency-Key": token_hex()}
+
+
+async def application_of(person: Reader, markers: Markers, identifier: str) -> Any:
+    body = {"identifier": identifier, **completed(), "remark": markers["remark"]}
+    for name in ("legal_representative", "contact_email", "contact_phone"):
+        body["particulars"][name] = markers[f"particulars.{name}"]
+    del body["legal_representative_subject"]
+    agent = {"name": markers["entrusted.name"], "subject": {"sub": "agent@home.example"}}
+    body["entrusted"] = [{**agent, "valid_from": LONG_AGO}]
+    made = await person.api.post("/v1/applications", body, 201, headers=key())
+    files = f"{path_of(made)}/documents?title={markers['file name']}.txt"
+    await person.api.post(files, content=markers["file"], expect=201, headers=key())
+    return await person.api.get(path_of(made))
+
+
+async def test_a_refused_application(office: Office) -> None:
+    markers, person = Markers(), Reader(office.suite, "refused@home.example")
+    application = await application_of(person, markers, invented_identifier(DRAW))
+    await office.first.api.act(application, "refusal", REFUSAL)
+    await office.suite.advance(3)
+    await markers.check_stored(office, "/v1/applications")
+    await office.delete(await asked(person))
+    assert await markers.found(office) == {}
+
+
+@pytest.mark.parametrize("days", [1, 40], ids=["waiting", "lapsed"])
+async def test_a_retracted_application_for_a_former_member(office: Office, days: int) -> None:
+    """One registrar has approved it, so a pending act has the name, and the former contact was warned by e-mail."""
+    chief, unit = await office.admit(f"chief{days}@former.example")
+    identifier = (await chief.get(unit))["identifier"]
+    await chief.post(f"{unit}/withdrawal", {})
+    markers, person = Markers(), Reader(office.suite, f"returning{days}@home.example")
+    application = await application_of(person, markers, identifier)
+    await office.first.api.act(application, "approval", expect=409)
+    await person.api.act(application, "retraction")
+    await office.suite.advance(days)
+    await markers.check_stored(office, "/v1/applications")
+    copies = (await markers.found(office))["particulars.legal_representative"]
+    assert {"membership.pending_acts.question", "notifications.letters.texts"} <= copies
+    await office.delete(await asked(person))
+    assert await markers.found(office) == {}
+
+
+async def test_a_mandate_an_invitation_and_a_former_contact(office: Office) -> None:
+    mandate, invitation, contact = Markers(), Markers(), Markers()
+    address = contact["email"]
+    chief, unit = await office.admit("chief@mandates.example")
+    for new in (
+        {"contact_email": address, "contact_phone": contact["phone"]},
+        {"contact_email": "next@mandates.example", "contact_phone": "010-12345678"},
+    ):
+        await chief.ask("PATCH", unit, new, headers={"If-Match": "*"}, expect=200)
+    person, invited = Reader(office.suite, "agent@mandates.example"), a_mandate("")
+    del invited["subject"]
+    invited["name"] = invitation["name"]
+    code = (await chief.post(f"{unit}/invitations", invited, 201, headers=key()))["code"]
+    claimed = (await person.api.ask("POST", "/v1/claims", {"code": code}, headers=key())).json()
+    await chief.post(f"{unit}/representatives/{claimed['id']}/removal", headers=key())
+    given = a_mandate("agent@mandates.example", name=mandate["name"])
+    appointed = await chief.post(f"{unit}/representatives", given, 201, headers=key())
+    await chief.post(f"{path_of(appointed)}/removal", headers=key())
+    await office.suite.advance(3)
+    await mandate.check_stored(office, "/v1/members/{member_id}/representatives")
+    await invitation.check_stored(office, "/v1/members/{member_id}/invitations")
+    await contact.check_stored(office)
+    await office.delete(await asked(person, person_email=address))
+    assert [await one.found(office) for one in (mandate, invitation, contact)] == [{}, {}, {}]
+
+
+async def test_a_blocked_circular(office: Office) -> None:
+    markers, secretary = Markers(), office.first.api
+    chief, unit = await office.admit("chief@reader.example", contact_email="desk@reader.example")
+    draft = a_circular(
+        body={"zh": markers["body.zh"], "en": markers["body.en"]},
+        reply_slip=markers["reply_slip"],
+        acknowledgement_required=True,
+        audience={"kind": "members", "members": [unit.rpartition("/")[2]]},
+    )
+    circular = await secretary.post("/v1/circulars", draft, 201, headers=key())
+    path = path_of(circular)
+    file = await secretary.post(
+        f"{path}/documents?title=list.txt", content=markers["file"], expect=201, headers=key()
+    )
+    await secretary.post(f"{path}/issue", headers={"If-Match": "*", **key()})
+    mistake = {"mistake": markers["mistake"]}
+    copy = await secretary.post(
+        f"{path}/correction", mistake, 201, headers={"If-Match": "*", **key()}
+    )
+    await secretary.post(f"{path_of(copy)}/issue", headers={"If-Match": "*", **key()})
+    await office.suite.advance(1)
+    await office.has_mail("desk@reader.example", "用户信息保护")
+    *_, notice = (n for n in await chief.pages("/v1/inbox") if "circular.issued" in n["kind"])
+    read, same = f"{path_of(notice)}/read", key()
+    assert markers["body.zh"] in (await chief.ask("POST", read, headers=same, expect=200)).text
+    await markers.check_stored(office, "/v1/circulars")
+
+    for blocked in (path, f"{path}/documents/{file['id']}"):
+        waits = await secretary.post(f"{blocked}/blocking", WHY, 202, headers=key())
+        await office.second.api.agree(waits)
+    await office.suite.advance(1)
+    assert await markers.found(office) == {}
+    assert markers["body.zh"] not in (await chief.ask("POST", read, headers=same, expect=200)).text
+
+
+async def with_a_member(office: Office, chief: str) -> tuple[Story, Caller]:
+    member, path = await office.admit(chief)
+    return story_of(office.suite, [path.rpartition("/")[2]]), member
+
+
+async def test_a_blocked_result(office: Office) -> None:
+    markers = Markers()
+    words = {
+        **{part: {x: markers[f"{part}.{x}"] for x in ("zh", "en")} for part in ("text", "summary")},
+        "redactions": [{x: markers[f"redactions.{x}"] for x in ("what", "why")}],
+    }
+    story, member = await with_a_member(office, "chief@result.example")
+    case = await story.case(0)
+    await story.decided(case, "circular")
+    headers = {"If-Match": "*", **key()}
+    await story.officer(2).post(f"{path_of(case)}/publication", words, headers=headers)
+    await story.days(1)
+    await markers.check_stored(office, "/v1/violation-cases/{id}/publication")
+    (result,) = await member.pages("/v1/case-results")
+    await story.officer(3).agree(await story.officer(1).act(result, "blocking", WHY, 202))
+    await story.days(1)
+    assert await traces(office.urls, *markers.values()) == KEPT_COLUMNS.keys()
+
+    async def is_told() -> bool:
+        return "cases.result.blocked" in str(await member.pages("/v1/inbox"))
+
+    await eventually(is_told)
+
+
+async def test_a_person_who_reported_by_letter(office: Office) -> None:
+    """The retention period starts when the case is over, too, and the last letter is posted."""
+    markers = Markers()
+    sender = {name: markers[f"sender.{name}"] for name in ("name", "postal_address")}
+    story, _ = await with_a_member(office, "chief@reported.example")
+    officer = story.officer(3)
+    body = {**REPORTED, "respondent": story.units[0], "text": "来信。"}
+    report = await officer.post("/v1/reports", body | {"sender": sender}, 201, headers=key())
+    await markers.check_stored(office, "/v1/reports")
+
+    async def is_kept_after(days: int) -> bool:
+        await story.days(days)
+        await office.run("cases", delete_outdated_senders)
+        return bool(await markers.found(office))
+
+    async def post_letters() -> None:
+        letters = f"{path_of(report)}/letters"
+        for letter in (await officer.get(letters))["letters"]:
+            await officer.post(f"{letters}/{letter['number']}/posting", headers=key())
+
+    rule = saying("keeping.reporters", days=30)
+    await office.second.api.agree(await office.first.api.post("/v1/interpretations", rule, 409))
+    await story.do(officer, report, "opening", text="立案。", allegations=[CONDUCT])
+    (case,) = await officer.pages(f"/v1/violation-cases?unit={story.units[0]}")
+    await post_letters()
+    assert await is_kept_after(45), "the case is open"
+    await story.decided(case, None)
+    await story.do(story.officer(2), case, "publication", text={"zh": "不予处理。"})
+    assert await is_kept_after(200), "the last letter is not posted"
+    await post_letters()
+    assert not await is_kept_after(31)
+    assert "来信" in str(await story.docket(officer, report))

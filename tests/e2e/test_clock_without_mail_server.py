@@ -1,0 +1,37 @@
+"""The test clock does not stop for the retries of e-mail that cannot be sent."""
+
+import pytest
+
+from services.notifications.mail.usecases.letters import HOME, write_at_once
+from shared.db.work import Work
+from tests.support.deleting import Office
+from tests.support.eventually import eventually
+from tests.support.mailbox import mailbox
+from tests.support.postgres import TestPostgres
+from tests.support.topologies import embedded
+
+pytestmark = pytest.mark.slow
+
+
+async def test_days_pass_without_a_stop_for_each_retry(
+    postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async with mailbox() as mails:
+        mails.refusals["office@association.example"] = "421 4.3.2 Try again later"
+        monkeypatch.setenv("NOTIFICATIONS_SMTP_URL", mails.url)
+        monkeypatch.setenv("NOTIFICATIONS_MAIL_FROM", "office@association.example")
+        async with embedded(postgres) as suite:
+            office = Office(suite, postgres, mails)
+            await office.run("notifications", write)
+            await eventually(lambda: office.run("notifications", has_failed))
+            before = mails.attempts
+            await suite.advance(5)
+            assert mails.attempts - before < 10
+
+
+async def write(work: Work) -> None:
+    await write_at_once(work, "letter", "a@unit.example", [("标题", "正文")], HOME)
+
+
+async def has_failed(work: Work) -> bool:
+    return bool(await work.value("SELECT count(*) FROM letters WHERE refusal IS NOT NULL"))

@@ -1,0 +1,109 @@
+"""Officers hear of what needs their attention but has no deadline. Operators hear of a change that had no effect."""
+
+import pytest
+
+from deploy.demo.association import NO_CONFLICT, TEXT
+from deploy.demo.caller import path_of
+from services.cases.reactions import when_register_changed
+from shared.kernel.actor import Role, Scope, Subject
+from shared.kernel.ids import new_id
+from tests.integration.cases.docket.test_approval_notices import emails, notices
+from tests.integration.cases.violations.test_suspension import wait
+from tests.support.a_case import C, Case
+from tests.support.case_office import CaseOffice
+from tests.support.case_pages import CasePages
+from tests.support.staff import enter_officer
+from tests.support.suite import ISSUER
+
+pytestmark = pytest.mark.slow
+
+ADDRESS = "li@association.example"
+
+
+async def tasks(caller, rule: str) -> list[bool]:
+    """For each task with this rule, whether it is the caller's own."""
+    items = (await caller.get("/v1/cases-agenda"))["items"]
+    return [one["is_mine"] for one in items if one["rule"] == rule]
+
+
+async def appoint(office: CaseOffice, place: int, sub: str) -> None:
+    office.register.appoint(office.units[place], Subject(ISSUER, sub), Scope.CASES)
+    async with office.database.begin() as work:
+        await when_register_changed(work, office.register.changes[-1:])
+
+
+async def test_a_submission_in_a_suspended_case_is_a_task_until_an_officer_reacts(
+    office: CaseOffice,
+) -> None:
+    await enter_officer(office, "officer 1", Role.CASE_OFFICER, account=ADDRESS)
+    case, rule = await Case.opened(office), "violation.new_submission"
+    await case.serve()
+    await wait(case, 200)
+    assert await tasks(office.officer(1), rule) == []
+    for _ in range(2):
+        await case.do(case.unit, "response", {"text": "法院已经判决，请恢复审理。"})
+    assert await tasks(office.officer(1), rule) == [True]
+    assert await tasks(case.unit, rule) == []
+    assert await notices(office) == ["waiting_case_answered"]
+    assert await emails(office) == [(ADDRESS, "waiting_case_answered", case.path)]
+    await case.as_officer(1, "note")
+    assert await tasks(office.officer(1), rule) == []
+
+
+async def test_a_mandate_from_the_respondent_is_shown_and_removes_nobody(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    await enter_officer(office, "officer 1", Role.CASE_OFFICER, account=ADDRESS)
+    case, rule = await Case.opened(office), "conflict_of_interest"
+    await case.serve()
+    await appoint(office, 0, "officer 1")
+    await appoint(office, C, "officer 2")
+    assert await notices(office) == [], "another unit, and an officer who has no part"
+
+    await appoint(office, C, "officer 1")
+    assert await notices(office) == ["mandate_received"]
+    assert await emails(office) == [(ADDRESS, "mandate_received", case.path)]
+    for number in (1, 3):
+        (conflict,) = (await office.officer(number).get(case.path))["conflicts"]
+        assert (conflict["subject"]["sub"], conflict["capacity"]) == ("officer 1", "investigator")
+        assert len(await tasks(office.officer(number), rule)) == 1
+    assert "conflict of interest" in await pages.open(("officer 3", Role.CASE_OFFICER), case.path)
+    assert (await case.unit.get(case.path))["conflicts"] == []
+
+    await case.as_officer(1, "note")
+    assert await tasks(office.officer(3), rule), "only a colleague can close it"
+    await case.as_officer(3, "note")
+    assert await tasks(office.officer(3), rule) == []
+
+
+async def test_colleagues_of_a_mediator_learn_of_a_conflict_but_not_of_the_dispute(
+    office: CaseOffice,
+) -> None:
+    await enter_officer(office, "mediator", Role.MEDIATOR)
+    mediator, colleague = (office.app.as_(sub, Role.MEDIATOR) for sub in ("mediator", "colleague"))
+    filed = {"parties": [office.units[1]], "text": TEXT}
+    dispute = await office.unit(0).post("/v1/disputes", filed, expect=201)
+    for place in (0, 1):
+        await office.unit(place).act(dispute, "mediation-consent")
+    await mediator.act(dispute, "assignment", NO_CONFLICT)
+    await appoint(office, 1, "mediator")
+
+    assert await notices(office) == ["mandate_received"]
+    assert await tasks(mediator, "conflict_of_interest") == [True]
+    assert (await mediator.get(path_of(dispute)))["conflicts"]
+    workload = f"/v1/workloads/{await office.scalar('SELECT id FROM officers')}"
+    assert (await colleague.get(workload))["mediations_with_conflict"] == 1
+    registrar = office.app.as_("registrar", Role.REGISTRAR)
+    assert (await registrar.get(workload))["mediations_with_conflict"] is None
+    await colleague.get(path_of(dispute), expect=404)
+
+
+async def test_an_ending_that_a_matter_refuses_becomes_an_event_that_operators_can_retry(
+    office: CaseOffice,
+) -> None:
+    office.register.end(office.units[C], case=new_id("cas"))
+    ending = office.register.changes[-1]
+    async with office.database.begin() as work:
+        await when_register_changed(work, [ending])
+    (refused,) = await office.announced("cases.register_change.refused.v1")
+    assert refused["ground_case_id"] == ending.ground_case_id

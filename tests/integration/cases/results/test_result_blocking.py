@@ -1,0 +1,106 @@
+"""What members must no longer read of a published result: a blocked text, and the unit of an annulled one."""
+
+from typing import Any
+
+import pytest
+
+from deploy.demo.caller import path_of
+from shared.kernel.actor import Role, Scope, Subject
+from tests.support.a_case import HEARD, SAID, C, Case
+from tests.support.case_office import CaseOffice
+from tests.support.case_pages import CasePages
+from tests.support.suite import ISSUER
+
+pytestmark = pytest.mark.slow
+
+TEXT = "王某的手机号是13900001111。"
+WHY = {"reasons": "含个人信息。"}
+
+
+async def published(office: CaseOffice) -> tuple[Case, Any]:
+    for unit in (office.units[0], office.units[C]):
+        office.register.appoint(unit, Subject(ISSUER, f"rep of {unit}"), Scope.CIRCULARS)
+    await office.tell()
+    case = await Case.opened(office)
+    await case.decide("circular")
+    return case, await case.publish(TEXT)
+
+
+async def test_two_officers_block_a_text_and_an_addendum_replaces_it(office: CaseOffice) -> None:
+    case, result = await published(office)
+    path, member = path_of(result), office.unit(0)
+    waits = await office.officer(1).act(result, "blocking", WHY, 202)
+    await office.officer(1).agree(waits, 403)
+    assert (await member.get(path))["text_zh"] == TEXT
+    tasks = (await office.officer(3).get("/v1/cases-agenda?mine=true"))["items"]
+    assert waits["url"] in [task["url"] for task in tasks]
+    await office.officer(3).agree(waits)
+
+    blocked = await member.get(path)
+    assert (blocked["member_id"], blocked["measure"]) == (office.units[C], "circular")
+    assert blocked["blocked_at"]
+    assert WHY["reasons"] in blocked["text_zh"]
+    for other in (f"{path}/editions", f"{path}/supervision-pack", "/v1/case-results?q=13900001111"):
+        assert "13900001111" not in str(await member.get(other))
+    assert not (await office.officer(2).get(case.path))["words_wait"]
+    assert (await office.officer(1).get(path))["allowed_actions"] == []
+    assert (await office.officer(1).act(result, "blocking", WHY, 409))["code"] == "nothing_to_block"
+
+    await case.as_officer(2, "addendum", {"text": {"zh": "违反第十三条。"}})
+    new = await member.get(path)
+    assert (new["text_zh"], new["blocked_at"]) == ("违反第十三条。", None)
+
+
+async def test_an_officer_with_a_conflict_of_interest_takes_no_part(office: CaseOffice) -> None:
+    _, result = await published(office)
+    conflict = {"unit": office.units[C], "reason": "亲属任职。"}
+    await office.officer(4).post("/v1/recusals", conflict, expect=201)
+    await office.appoint(C, "officer 6")
+    await office.officer(4).act(result, "blocking", WHY, 404)
+    waits = await office.officer(1).act(result, "blocking", WHY, 202)
+    for number in (4, 6):
+        await office.officer(number).agree(waits, 403)
+
+
+async def test_a_block_is_entered_and_decided_on_the_pages(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    _, result = await published(office)
+    path = path_of(result)
+    first, second = (("officer 1", Role.CASE_OFFICER), ("officer 3", Role.CASE_OFFICER))
+
+    async def send(who: Any, at: str, action: str, **fields: str) -> str:
+        act = f"POST {at.removeprefix('/v1/')}/{action}"
+        assert f"{action}" in await pages.open(who, at)
+        sent = await pages.ask(who, "POST", at, data={"act": act, **fields})
+        assert sent.status_code == 303, sent.text
+        return sent.headers["location"].replace("/en/", "/v1/")
+
+    await send(first, await send(first, path, "blocking", **WHY), "retraction")
+    await send(second, await send(first, path, "blocking", **WHY), "declining", **WHY)
+    act = await send(first, path, "blocking", **WHY)
+    assert act.removeprefix("/v1") in await pages.open(second, path)
+    assert f'href="/en{path.removeprefix("/v1")}"' in await pages.open(second, act)
+    await send(second, act, "agreement")
+    page = await pages.open(0, path)
+    assert "published by mistake" in page
+    assert TEXT not in page
+
+
+async def test_other_members_do_not_learn_the_unit_of_an_annulled_result(
+    office: CaseOffice,
+) -> None:
+    case, result = await published(office)
+    editions = f"{path_of(result)}/editions"
+    assert office.units[C] in str(await office.unit(0).get(editions))
+    await case.do(case.unit, "reconsideration-request", HEARD)
+    await case.take(3, "reviewer")
+    await case.as_officer(3, "reconsideration", {"outcome": "annulled", **SAID})
+    await case.publish("不予处理。", by=3)
+
+    latest, first = await office.unit(0).pages(editions)
+    assert (latest["member_id"], first["member_id"]) == (None, None)
+    assert "13900001111" not in str([latest, first])
+    for reader in (case.unit, office.officer(5)):
+        first = (await reader.pages(editions))[-1]
+        assert (first["member_id"], first["text_zh"]) == (office.units[C], TEXT)

@@ -1,0 +1,35 @@
+"""A person has one open deletion request, and its answer tells nothing about other people."""
+
+import asyncio
+
+import pytest
+
+from deploy.demo.caller import path_of
+from shared.kernel.actor import Role
+from tests.integration.membership.office import Office
+
+pytestmark = pytest.mark.slow
+
+REQUESTS = "/v1/deletion-requests"
+
+
+async def test_of_two_simultaneous_requests_one_is_accepted(office: Office) -> None:
+    person = office.app.as_("person")
+    async with asyncio.TaskGroup() as group, office.database.begin() as work:
+        await work.run("LOCK TABLE deletion_requests IN SHARE MODE")
+        both = [group.create_task(person.ask("POST", REQUESTS, {})) for _ in range(2)]
+        await office.waits_for_lock(2)
+    assert sorted(one.result().status_code for one in both) == [201, 409]
+
+
+async def test_the_answer_does_not_name_the_unit_of_another_address(office: Office) -> None:
+    unit, stranger = await office.member(), office.app.as_("stranger")
+    address = "liaison@unit.example"
+    request = await stranger.post(REQUESTS, {"person_email": address}, 201)
+    assert unit.member_id in str(await office.registrar.get(path_of(request)))
+    waits = await office.registrar.ask("POST", f"{path_of(request)}/deletion")
+    if waits.status_code == 202:
+        await office.app.as_("second", Role.REGISTRAR).agree(waits.json())
+    answer = await stranger.get(path_of(request))
+    assert "contact" in {one["place"] for one in answer["places"]}
+    assert [word for word in (unit.member_id, unit.name, "app_") if word in str(answer)] == []
