@@ -12,6 +12,7 @@ SECRET = "AGE-SECRET-KEY-1"  # noqa: S105 - how every key of age begins
 _MISREAD = str.maketrans("OBI1", "08LL")
 """A key of age has none of the first four characters."""
 
+STARTTLS_PORTS = frozenset({25, 80, 587, 2525, 2587})
 _HOST = r"[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?"
 
 
@@ -54,8 +55,8 @@ def server(typed: str, port: int) -> tuple[str, int]:
 
 
 def mail_url(host: str, port: int, account: str, password: str) -> str:
-    """The setting for a mail server. On the ports 25 and 587, encryption begins after the greeting."""
-    scheme = "smtp" if port in (25, 587) else "smtps"
+    """The setting for a mail server. On the ports in ``STARTTLS_PORTS``, encryption begins after the greeting."""
+    scheme = "smtp" if port in STARTTLS_PORTS else "smtps"
     login = f"{quote(account, safe='')}:{quote(password, safe='')}@" if password else ""
     return f"{scheme}://{login}{host}:{port}"
 

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from deploy.small import backups, settings
+from deploy.small import backups, releases, settings
 from deploy.small.system import BACKUPS, INSIDE, RELEASE, SERVICE, Stop, attempt
 
 HOUR = 3600
@@ -19,8 +19,8 @@ FREE_BYTES = 2**30
 def faults() -> list[Stop]:
     """All that is wrong."""
     present = settings.read()
-    here = [*of_settings(settings.SUITE), *_of_backups(), *_of_disk()]
-    return [*here, *of_certificate(present), *of_suite(present)]
+    here = [*of_settings(settings.SUITE), *_of_backups(), *_of_upgrades(), *_of_disk()]
+    return [*here, *(list(_of_caddy()) or of_certificate(present)), *of_suite(present)]
 
 
 def of_settings(file: Path) -> Iterator[Stop]:
@@ -29,6 +29,29 @@ def of_settings(file: Path) -> Iterator[Stop]:
         yield Stop(
             f"{file} 是按 Windows 的格式保存的，系统下次可能无法启动。请再输入一次安装的第三行。",
             f"{file} was saved in a format of Windows, so the next start can fail. Type the third line of the installation again.",
+        )
+    if numbers := ", ".join(map(str, settings.ambiguous_lines(file))):
+        yield Stop(
+            f"{file} 第 {numbers} 行：运行中的系统读到的值与自检读到的不同。请写成 名称='值'，不加 export，注释另起一行。",
+            f"{file}, line {numbers}: the service reads another value than this check. Write NAME='value', without export, and"
+            " with comments on lines of their own.",
+        )
+
+
+def _of_upgrades() -> Iterator[Stop]:
+    if releases.FAULT.exists():
+        yield Stop(
+            "夜间升级失败。请再试一次：sudo gongyue-server upgrade",
+            "The nightly upgrade has failed. Try again: sudo gongyue-server upgrade",
+            releases.FAULT.read_text(),
+        )
+
+
+def _of_caddy() -> Iterator[Stop]:
+    if attempt("systemctl", "is-active", "caddy").returncode:
+        yield Stop(
+            "网站服务器 Caddy 没有运行，网站打不开。请运行：sudo systemctl restart caddy",
+            "The web server Caddy does not run, so the site is down. Run: sudo systemctl restart caddy",
         )
 
 

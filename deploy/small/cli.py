@@ -119,6 +119,7 @@ def upgrade() -> None:
         if commit := releases.newer():
             say("正在升级，需要几分钟。", "Upgrading, which takes some minutes.")
             releases.upgrade(commit)
+        releases.FAULT.unlink(missing_ok=True)
     name = releases.name_of(releases.CURRENT.resolve())
     say(f"正在运行最新版本：{name}", f"The newest release runs: {name}")
 
@@ -165,12 +166,13 @@ def new_phone(address: str) -> None:
 
 @app.command(hidden=True)
 def night() -> None:
-    """Make a backup, and install a new release if the office wants it. The check in the morning reports a missing backup."""
+    """Make a backup, and install a new release if the office wants it. The check in the morning reports failures."""
     with alone():
         try:
             backups.make_and_send()
         except (Stop, OSError) as fault:
             show(str(fault))
+        releases.FAULT.unlink(missing_ok=True)
         if settings.read(SERVER)["UPGRADE_AT_NIGHT"] == "yes":
             _upgrade_and_tell()
 
@@ -183,6 +185,7 @@ def _upgrade_and_tell() -> None:
         releases.upgrade(commit)
     except (Stop, OSError) as fault:
         _tell("公约系统未能升级 · Gongyue was not upgraded", str(fault))
+        releases.FAULT.write_text(str(fault))
         raise
     name = releases.name_of(releases.CURRENT.resolve())
     _tell(

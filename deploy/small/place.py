@@ -6,9 +6,12 @@
 from __future__ import annotations
 
 import asyncio
+import re
+import secrets
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import asdict, dataclass, field, fields
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Self, TypeVar
 
 from deploy.small.system import Stop
@@ -77,6 +80,21 @@ class Place:
 
         self._doing(deleting)
 
+    def try_out(self) -> None:
+        """Send, list, fetch and delete a small file, as backups and restores do."""
+        with TemporaryDirectory() as here:
+            trial, copy = Path(here, f"trial-{secrets.token_hex(4)}"), Path(here, "copy")
+            trial.write_text("Gongyue")
+            self.put(trial)
+            try:
+                if trial.name not in self.sizes():
+                    raise _failed(self.host, ValueError("it does not list the file that was sent"))
+                self.get(trial.name, copy)
+                if copy.read_bytes() != trial.read_bytes():
+                    raise _failed(self.host, ValueError("it has changed the file that was sent"))
+            finally:
+                self.delete(trial.name)
+
     def _doing(self, job: Callable[[asyncssh.SFTPClient], Awaitable[Result]]) -> Result:
         import asyncssh
 
@@ -93,11 +111,14 @@ class Place:
                     connect_timeout=SECONDS,
                     keepalive_interval=SECONDS,
                 ) as connection,
-                connection.start_sftp_client() as sftp,
+                # Other files in the folder can have names in GBK.
+                connection.start_sftp_client(path_errors="surrogateescape") as sftp,
             ):
-                if not await sftp.isdir(self.folder):
-                    await sftp.makedirs(self.folder)
-                await sftp.chdir(self.folder)
+                # Earlier releases made a folder named "~". If it exists, it has the backups.
+                folder = self.folder if await sftp.isdir(self.folder) else _in_home(self.folder)
+                if not await sftp.isdir(folder):
+                    await sftp.makedirs(folder)
+                await sftp.chdir(folder)
                 return await job(sftp)
 
         try:
@@ -109,6 +130,11 @@ class Place:
             ) from None
         except (asyncssh.Error, OSError) as fault:
             raise _failed(self.host, fault) from fault
+
+
+def _in_home(folder: str) -> str:
+    """SFTP does not know ``~``, but starts in the home folder."""
+    return re.sub(r"^[~～](?:/+|$)", "", folder) or "."
 
 
 def key_of(host: str, port: int) -> tuple[str, str]:

@@ -4,8 +4,6 @@ import secrets
 import sys
 import time
 from collections.abc import Callable, Mapping
-from pathlib import Path
-from tempfile import TemporaryDirectory
 from urllib.parse import urlsplit
 
 from deploy.small import answers, mail
@@ -136,11 +134,7 @@ def _tried_place(host: str, port: int) -> Place:
     password = ask_secret("它的密码？", "Its password?")
     folder = ask("存放在哪个文件夹？", "In which folder?", str, "gongyue")
     place = Place(host, str(port), key, account, password, folder)
-    with TemporaryDirectory() as here:
-        trial = Path(here) / f"trial-{secrets.token_hex(4)}"
-        trial.write_text("Gongyue")
-        place.put(trial)
-        place.delete(trial.name)
+    place.try_out()
     return place
 
 

@@ -25,10 +25,15 @@ LEFT = HOME / "left"
 Its folder stays, because only it can restore the databases that it has migrated.
 """
 
+FAULT = HOME / "fault"
+"""Why the last nightly upgrade failed."""
+
 COMMAND = Path("/usr/local/bin/gongyue-server")
 UNITS, CADDYFILE = Path("/etc/systemd/system"), Path("/etc/caddy/Caddyfile")
 TIMERS = ("gongyue-night.timer", "gongyue-morning.timer")
 READY_SECONDS = 60
+FETCH_SECONDS = 600
+"""An upgrade holds the lock that backups need, so a silent remote must not keep it for ever."""
 
 HERE = Path(__file__).parent
 
@@ -46,7 +51,9 @@ def start() -> None:
         "zone": present.get("GONGYUE_ZONE", "Asia/Shanghai"),
     }
     files = {UNITS / unit.name: unit for unit in (HERE / "units").iterdir()}
+    files[UNITS / "caddy.service.d" / "gongyue.conf"] = HERE / "caddy.conf"
     for file, template in {**files, CADDYFILE: HERE / "Caddyfile"}.items():
+        file.parent.mkdir(exist_ok=True)
         replace(file, Template(template.read_text()).substitute(values))
     run("systemctl", "daemon-reload")
     run("systemctl", "enable", "gongyue", *TIMERS)
@@ -71,7 +78,7 @@ def _wait_until_ready() -> None:
 
 def newer() -> str | None:
     """The commit of the newest release, if it is later than this one. A release is a commit that changes the version number."""
-    _git("fetch", "--quiet")
+    run("git", "-C", SOURCE, "fetch", "--quiet", seconds=FETCH_SECONDS)
     later = f"{RELEASE.name}..@{{upstream}}"
     found = _git(
         "log",

@@ -145,6 +145,7 @@ def _fetch(file: Path | None, copy: Path) -> str:
     place, sizes = Place.of(settings.read(settings.SERVER)), {}
     try:
         sizes = place.sizes() if place else {}
+        sizes = {name: size for name, size in sizes.items() if name.endswith(".age")}
     except Stop as fault:
         show(str(fault))
     for own in BACKUPS.glob("*.zip"):  # these need no password
@@ -153,6 +154,11 @@ def _fetch(file: Path | None, copy: Path) -> str:
     name = _chosen({name: sizes[name] for name in sorted(sizes) if backups.NAME.fullmatch(name)})
     if place and name.endswith(".age"):
         place.get(name, copy)
+        if not _is_encrypted(copy):  # whoever can write there could choose the officers
+            raise Stop(
+                f"{name} 没有加密：文件已损坏，或者被人替换。请选择另一份备份，并更改 SFTP 账号的密码。",
+                f"{name} is not encrypted, so it is damaged or was replaced. Choose another backup, and change the SFTP password.",
+            )
         return name
     return _fetch(BACKUPS / name, copy)
 
@@ -174,20 +180,24 @@ def _chosen(sizes: Mapping[str, int]) -> str:
     return ask("恢复哪一份？请输入编号。", "Which one? Type its number.", read)
 
 
-def _decrypted(file: Path, plain: Path) -> Path:
+def _is_encrypted(file: Path) -> bool:
     with file.open("rb") as opened:
-        if opened.read(len(ENCRYPTED)) != ENCRYPTED:
-            return file.rename(plain)
+        return opened.read(len(ENCRYPTED)) == ENCRYPTED
+
+
+def _decrypted(file: Path, plain: Path) -> Path:
+    if not _is_encrypted(file):
+        return file.rename(plain)
 
     def opened_with(typed: str) -> Path:
-        command = ("age", "--decrypt", "--identity", "-", "--output", plain, file)
-        said = attempt(*command, given=answers.secret_of(typed))
-        if "malformed" in said.stderr:
+        secret = answers.secret_of(typed)
+        if attempt("age-keygen", "-y", given=secret).returncode:  # a password has a checksum
             raise Stop("密码中有一处输错。", "The password has a typing mistake.")
+        said = attempt("age", "--decrypt", "--identity", "-", "--output", plain, file, given=secret)
         if "no identity matched" in said.stderr:
             raise Stop(
-                "这是其他备份的密码。请使用制作该备份时的那张纸。",
-                "This is the password of other backups. Use the sheet from the time of this one.",
+                "这是其他备份的密码。请使用制作该备份时的那张纸。如果正是这张，则文件已损坏。",
+                "This is the password of other backups. Use the sheet from the time of this one. If you did, the file is damaged.",
             )
         if said.returncode:
             raise OSError(f"文件已损坏。 The file is damaged.\n{said.stderr}")

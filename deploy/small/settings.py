@@ -1,5 +1,6 @@
 """The two files with settings. They have the form of the file ``.env`` of Docker Compose."""
 
+import re
 import secrets
 from codecs import BOM_UTF16_BE, BOM_UTF16_LE
 from collections.abc import Mapping
@@ -8,6 +9,7 @@ from io import StringIO
 from pathlib import Path
 
 from dotenv import dotenv_values
+from dotenv.parser import parse_stream
 
 from deploy.small.system import Stop, replace
 
@@ -56,6 +58,30 @@ def is_plain(file: Path) -> bool:
     """Whether a file is in UTF-8 without Notepad's additions, so that systemd reads what ``read`` does. Raises Stop."""
     content = file.read_bytes()
     return decoded(content, file).encode() == content
+
+
+def ambiguous_lines(file: Path) -> list[int]:
+    """The numbers of the lines that systemd reads differently from ``read``, such as ``A=false # off``. Raises Stop."""
+    numbers = []
+    for entry in parse_stream(StringIO(decoded(file.read_bytes(), file))):
+        text = entry.original.string
+        if _as_systemd_reads(text) != (entry.key and (entry.key, entry.value)):
+            blank = text[: len(text) - len(text.lstrip())]
+            numbers.append(entry.original.line + blank.count("\n"))
+    return numbers
+
+
+def _as_systemd_reads(entry: str) -> tuple[str, str] | None:
+    """The name and the value, as systemd.exec(5) describes them for ``EnvironmentFile``. None for a line that it ignores."""
+    found = re.fullmatch(r"\s*([A-Za-z_]\w*)[ \t]*=[ \t]*(.*?)\s*", entry, re.DOTALL | re.ASCII)
+    if found is None:
+        return None
+    name, value = found.groups()
+    if re.fullmatch(r"'[^']*'", value):
+        return name, value[1:-1]
+    if re.fullmatch(r'"(?:[^"\\]|\\.)*"', value, re.DOTALL):
+        return name, re.sub(r'\\(["\\`$])|\\\n', r"\1", value[1:-1])
+    return name, re.sub(r"\\(.?)", r"\1", value)
 
 
 def parsed(text: str) -> dict[str, str]:

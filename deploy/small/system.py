@@ -46,14 +46,21 @@ def run(
     account: str | None = None,
     settings: Mapping[str, str] | None = None,
     given: str = "",
+    seconds: float | None = None,
 ) -> str:
     """Run a program and return what it prints. Raises Stop.
 
     With ``settings``, it has no other environment. ``given``: its input, for what must not stand in the list of processes.
+    ``seconds``: its time limit.
     """
-    done = attempt(*command, account=account, settings=settings, given=given)
+    name = Path(command[0]).name
+    try:
+        done = attempt(*command, account=account, settings=settings, given=given, seconds=seconds)
+    except subprocess.TimeoutExpired:
+        raise Stop(
+            f"{name} 在 {seconds} 秒内未能完成。", f"{name} has not finished in {seconds} seconds."
+        ) from None
     if done.returncode:
-        name = Path(command[0]).name
         raise Stop(f"{name} 未能完成：", f"{name} has failed:", done.stdout + done.stderr)
     return done.stdout.strip()
 
@@ -63,6 +70,7 @@ def attempt(
     account: str | None = None,
     settings: Mapping[str, str] | None = None,
     given: str = "",
+    seconds: float | None = None,
 ) -> subprocess.CompletedProcess[str]:
     """Like ``run``, for a program that may fail."""
     return subprocess.run(  # noqa: S603 - programs that we name, without a shell
@@ -77,6 +85,7 @@ def attempt(
         encoding="utf-8",
         errors="replace",
         check=False,
+        timeout=seconds,
     )
 
 

@@ -55,6 +55,8 @@ async def test_an_office_installs_a_server_loses_it_and_goes_on_with_another(
             await change_every_answer(office, place)
             await miss_a_backup(office, place)
             saved = kept_by(office, tmp_path)
+            await lose_caddy(office)
+            await refuse_a_replaced_backup(office, place, saved.read_bytes())
             await get_a_release_that_is_never_ready(office)
             await office.types("journalctl")
             register, sheet, untried = await state_of(office), office.sheet, office.untried
@@ -198,11 +200,36 @@ async def miss_a_backup(office: Office, place: BackupPlace) -> None:
     assert "All is well" in await office.types("server check")
 
 
+async def lose_caddy(office: Office) -> None:
+    await office.run("sudo systemctl kill --signal KILL caddy")
+    await office.is_up()
+    assert "max-age=" in (await office.http.get("/livez")).headers["strict-transport-security"]
+    await office.run("sudo systemctl stop caddy")
+    assert "Caddy does not run" in await office.types("server check", status=1)
+    await office.run("sudo systemctl start caddy")
+    await office.is_up()
+
+
+async def refuse_a_replaced_backup(office: Office, place: BackupPlace, plain: bytes) -> None:
+    real = max(place.files.glob("gongyue/*.zip.age"))
+    other = real.with_name("gongyue-2020-01-01-000000-aaaaaa.zip.age")
+    chosen = ("Which one", lambda screen: listed(screen, "another")[0])
+    other.write_bytes(plain)
+    other.chmod(0o644)
+    assert "is not encrypted" in await office.types("server restore", [chosen], status=1)
+    other.write_bytes(real.read_bytes().replace(b"-> X25519 ", b"-> \x01\x02 ", 1))
+    screen = await office.types("server restore", [chosen, ("your sheet", office.sheet)], status=1)
+    assert "The file is damaged" in screen
+    other.unlink()
+
+
 async def get_a_release_that_is_never_ready(office: Office) -> None:
     await office.publish("broken")
     await office.run(NIGHT, status=1)
     told = office.mails.to(LI)[-1]
     assert re.search(r"90\.1\.0 .* has not started, so 90\.0\.0 .* runs on", told.get_content())
+    await office.run(MORNING, status=1)
+    assert "The nightly upgrade has failed" in office.mails.to(LI)[-1].get_content()
     assert "no earlier release" in await office.types("server back$", status=1)
     await office.run(in_membership(A_DELETION))
     await office.types("server backup")  # of databases that the other release has migrated

@@ -1,13 +1,14 @@
 """What the installer makes of answers, settings and the names of backups."""
 
+import socket
 import subprocess
 
 import pytest
 
-from deploy.small import answers, settings
+from deploy.small import answers, checks, releases, settings
 from deploy.small.backups import outdated
 from deploy.small.mail import operators
-from deploy.small.system import Stop
+from deploy.small.system import Stop, run
 from shared.settings import mail_server
 
 SECRET = "AGE-SECRET-KEY-1JYM83TKYMLUQGGF6D6AE78LY7NFETH0UPYAZPSVUMUZKVG5YM8XSW9CZ2Q"
@@ -42,7 +43,10 @@ def test_a_server_can_have_a_port():
             answers.server(typed, 22)
 
 
-@pytest.mark.parametrize(("port", "use_tls"), [(465, True), (994, True), (587, False), (25, False)])
+@pytest.mark.parametrize(
+    ("port", "use_tls"),
+    [(465, True), (994, True), *((port, False) for port in (25, 80, 587, 2525, 2587))],
+)
 def test_any_password_reaches_the_mail_server_as_it_was_typed(port, use_tls):
     options = mail_server(answers.mail_url("smtp.qq.com", port, "li@qq.com", "a#b/c?d@e%20 '密"))
     assert (options["username"], options["password"]) == ("li@qq.com", "a#b/c?d@e%20 '密")
@@ -148,3 +152,36 @@ def test_the_present_operators_are_warned_and_not_those_who_have_left() -> None:
     assert operators({"GONGYUE_OFFICERS": "li@a.cn operator"}, known) == ["new@a.cn"]
     changed = {"GONGYUE_OFFICERS": "li@a.cn operator mediator, x@a.cn operator"}
     assert operators(changed, known) == ["li@a.cn", "new@a.cn", "x@a.cn"]
+
+
+@pytest.mark.parametrize(
+    ("line", "is_ambiguous"),
+    [
+        *((line, True) for line in ("A=false # off", "export A=1", "A='1' # one", r"A=a\b", "A")),
+        *((line, True) for line in (r'A="a\nb"', r"A='a\\b'", "A='1'2", "'A'=1", "A=1\\")),
+        *(
+            (line, False)
+            for line in ("A=a#b", "A = 1 ", "A=", "# A=1", 'A="a \\"b\\""', "A='a\nb'")
+        ),
+    ],
+)
+def test_lines_that_systemd_reads_differently_are_reported(tmp_path, line, is_ambiguous):
+    (tmp_path / "env").write_text(f"FIRST='secret'\n\n{line}\nLAST=2\n")
+    found = [str(fault) for fault in checks.of_settings(tmp_path / "env")]
+    assert [("line 3:" in one, "secret" in one) for one in found] == [(True, False)] * is_ambiguous
+
+
+def test_what_the_installer_writes_is_not_ambiguous(tmp_path):
+    settings.write({"A": "it's", "B": 'a\\n "b" $c #d', "C": "", "D": " 密 "}, tmp_path / "env")
+    assert settings.ambiguous_lines(tmp_path / "env") == []
+
+
+def test_a_silent_remote_does_not_hang_an_upgrade(tmp_path, monkeypatch):
+    monkeypatch.setattr(releases, "SOURCE", tmp_path)
+    monkeypatch.setattr(releases, "FETCH_SECONDS", 0.3)
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        run("git", "init", tmp_path)
+        remote = f"git://127.0.0.1:{silent.getsockname()[1]}/gongyue"
+        run("git", "-C", tmp_path, "remote", "add", "origin", remote)
+        with pytest.raises(Stop, match="git has not finished"):
+            releases.newer()

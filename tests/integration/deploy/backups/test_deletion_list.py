@@ -2,7 +2,9 @@
 
 import asyncio
 import json
+import os
 from collections.abc import AsyncIterator
+from dataclasses import replace
 from datetime import date, timedelta
 from functools import partial
 from pathlib import Path
@@ -191,3 +193,16 @@ async def test_a_list_that_was_cut_off_gives_what_it_has_and_is_sent_again(
         await asyncio.to_thread(deletions.send, tmp_path / mark, place, mark)
     await asyncio.to_thread(deletions.gather, tmp_path / "new", place)
     assert len(read(tmp_path / "new")) == 4
+
+
+async def test_a_place_in_the_home_folder_works_beside_a_name_in_gbk(
+    place: Place, tmp_path: Path
+) -> None:
+    home, place = tmp_path / "away", replace(place, folder="~/backups")
+    await asyncio.to_thread(place.try_out)
+    assert [one.name for one in home.iterdir()] == ["backups"]
+    (home / "backups" / os.fsdecode("说明.txt".encode("gbk"))).touch()
+    await asyncio.to_thread(place.try_out)
+    (home / "~/backups").mkdir(parents=True)
+    (home / "~/backups/earlier").touch()
+    assert "earlier" in await asyncio.to_thread(place.sizes), "the folder of an earlier release"
