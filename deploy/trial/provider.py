@@ -12,7 +12,7 @@ from starlette.routing import Route
 from deploy.issuer import DevelopmentIssuer
 from services.portal.association import KnownAssociation
 from services.signin.frame import Frame
-from services.signin.origins import sign_in_origins
+from services.signin.origins import Redirects
 from services.signin.protocol import Account, Provider
 from services.signin.systems import Systems
 from shared.kernel.actor import TOKEN_ROLES, Role
@@ -51,7 +51,7 @@ class DemonstrationProvider(Provider):
         http: httpx.AsyncClient,
         example: Mapping[str, str],
     ) -> None:
-        super().__init__(issuer, suite.public_url, sign_in_origins(suite))
+        super().__init__(issuer, suite.public_url, Redirects.of(suite))
         self._http = http
         self._example = example
         frame = Frame(KnownAssociation(http), suite.organ_zone)

@@ -32,7 +32,7 @@ from services.signin.letter import Letters, MailSettings
 from services.signin.mailbox import KnownMailbox
 from services.signin.numbers import TooManyNumbers, WrongNumber
 from services.signin.offices import Offices
-from services.signin.origins import sign_in_origins
+from services.signin.origins import Redirects
 from services.signin.protocol import ANEW, DEVICE_SECONDS, Account, Provider
 from services.signin.second_factor import SecondFactor
 from services.signin.signer import Signer
@@ -103,7 +103,7 @@ class SignInByMail(Provider):
                 "Officers are named in GONGYUE_OFFICERS, so people sign in by e-mail. This needs NOTIFICATIONS_SMTP_URL and"
                 " NOTIFICATIONS_MAIL_FROM."
             )
-        super().__init__(signer, suite.public_url.rstrip("/"), sign_in_origins(suite))
+        super().__init__(signer, suite.public_url.rstrip("/"), Redirects.of(suite))
         self._officers = Offices(officers_in(suite.officers), signer, api)
         self._api = api
         self._association = KnownAssociation(api)

@@ -1,5 +1,9 @@
 """Which other sites can sign people in."""
 
+import re
+from dataclasses import dataclass
+from typing import Self
+
 from shared.http.server.origins import warn_of_malformed_origins
 from shared.logs import get_logger
 from shared.origins import origins_in
@@ -8,7 +12,46 @@ from shared.settings import SuiteSettings
 log = get_logger(__name__)
 
 
-def sign_in_origins(suite: SuiteSettings) -> list[str]:
+BACK = "/signed-in"
+
+_URI = re.compile(r"(https?://[^/?#@]+)(?:[/?][^#]*)?")
+
+
+@dataclass(frozen=True, slots=True)
+class Redirects:
+    """The addresses to which a browser can be sent after signing in and after signing out."""
+
+    signed_in: frozenset[str]
+    signed_out: frozenset[str]
+
+    @classmethod
+    def of(cls, suite: SuiteSettings) -> Self:
+        """Those of the installation's own pages, of the sign-in origins, and the further redirect URIs."""
+        url = suite.public_url.rstrip("/")
+        origins = {url, *(one for one in _sign_in_origins(suite) if _can_sign_in(one, url))}
+        signed_in = {origin + BACK for origin in origins}
+        for uri in suite.sign_in_redirect_uris.replace(",", " ").split():
+            found = _URI.fullmatch(uri)
+            if found and "*" not in uri and _can_sign_in(found[1], url):
+                signed_in.add(uri)
+                origins.add(found[1])
+            else:
+                log.warning(
+                    "redirect_uri_ignored",
+                    detail=f"{uri} in GONGYUE_SIGN_IN_REDIRECT_URIS must be a complete https address, without * or #.",
+                )
+        homes = {origin + path for origin in origins for path in ("", "/")}
+        return cls(frozenset(signed_in), frozenset(signed_in | homes))
+
+
+def _can_sign_in(origin: str, url: str) -> bool:
+    """Anybody on the network can answer for a page without https, and would get the tokens of its visitors."""
+    if origin.startswith("http://") and url.startswith("https://"):
+        return bool(re.fullmatch(r"http://(localhost|127\.0\.0\.1|\[::1\])(:\d+)?", origin))
+    return "://" in origin
+
+
+def _sign_in_origins(suite: SuiteSettings) -> list[str]:
     """The origins in ``GONGYUE_SIGN_IN_ORIGINS``. If it is not set, the allowed origins, which is deprecated."""
     setting = suite.sign_in_origins.strip()
     if setting.lower() == "none":

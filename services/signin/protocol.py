@@ -3,13 +3,13 @@
 Systems get tokens with a credential of their own (RFC 6749, section 4.4). It needs no database.
 """
 
+import asyncio
 import base64
 import hashlib
-import re
 import secrets
 import time
 from abc import ABC, abstractmethod
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Mapping
 from contextlib import suppress
 from typing import NamedTuple
 from urllib.parse import unquote, urlencode
@@ -20,9 +20,10 @@ from starlette.responses import JSONResponse, PlainTextResponse, RedirectRespons
 from starlette.routing import Route
 
 from services.portal.sign_in import TOKEN_COOKIES
+from services.signin.origins import BACK, Redirects
 from services.signin.sessions import SESSION_SECONDS, Renewal, Sessions, end_of
 from services.signin.signer import LIFETIME_SECONDS, PAGES, Signer
-from shared.kernel.actor import Role
+from shared.kernel.actor import Role, Scope
 from shared.kernel.headers import credentials_in
 
 PREFIX = "/issuer"
@@ -37,11 +38,13 @@ LAST_SECONDS = 60
 SYSTEM = "system-"
 """The names of systems begin with this."""
 
-BACK = "/signed-in"
+GRANT_TYPES = ("authorization_code", "refresh_token", "client_credentials")
 UNKNOWN_PAGE = (
     f"unknown redirect_uri. It must be <origin>{BACK}, and the operator must name the origin in GONGYUE_SIGN_IN_ORIGINS and GONGYUE_ALLOWED_ORIGINS."
+    " The operator can list other addresses in GONGYUE_SIGN_IN_REDIRECT_URIS."
     " If this site has https, the page needs it too, except on localhost.\n"
     f"redirect_uri 须为 <origin>{BACK}，且运维人员已将该来源列入 GONGYUE_SIGN_IN_ORIGINS 和 GONGYUE_ALLOWED_ORIGINS。"
+    "其他地址须列入 GONGYUE_SIGN_IN_REDIRECT_URIS。"
     "本站使用 https 时，该页面也须使用 https（localhost 除外）。"
 )
 ANEW = ("prompt", "max_age")
@@ -68,15 +71,12 @@ class _Grant(NamedTuple):
 
 
 class Provider(ABC):
-    """The provider of the installation at ``url``. Subclasses find out who signs in.
+    """The provider of the installation at ``url``. Subclasses find out who signs in."""
 
-    ``origins``: those of the other pages that can sign people in.
-    """
-
-    def __init__(self, signer: Signer, url: str, origins: Sequence[str]) -> None:
+    def __init__(self, signer: Signer, url: str, redirects: Redirects) -> None:
         self._signer = signer
         self._url = url
-        self._origins = [url, *(one for one in origins if _can_sign_in(one, url))]
+        self._redirects = redirects
         self._sessions = Sessions(signer)
         self._grants: dict[str, _Grant] = {}
 
@@ -100,13 +100,14 @@ class Provider(ABC):
         return self._signer.token(sub=sub, roles=roles)
 
     def routes(self) -> list[Route]:
-        """Discovery, the key set, sign-in, token and sign-out."""
+        """Discovery, the key set, sign-in, token, UserInfo and sign-out."""
         return [
             Route(f"{PREFIX}/.well-known/openid-configuration", self.discovery),
             Route(f"{PREFIX}/jwks.json", self.jwks),
             Route(f"{PREFIX}/authorize", self.authorize, methods=["GET", "POST"]),
             Route(f"{PREFIX}/token", self.token, methods=["POST"]),
-            Route(f"{PREFIX}/sign-out", self.sign_out),
+            Route(f"{PREFIX}/userinfo", self.userinfo, methods=["GET", "POST", "OPTIONS"]),
+            Route(f"{PREFIX}/sign-out", self.sign_out, methods=["GET", "POST"]),
         ]
 
     async def discovery(self, _: Request) -> Response:
@@ -120,15 +121,16 @@ class Provider(ABC):
             "access_token_issuer": self._signer.issuer,
             "authorization_endpoint": f"{base}/authorize",
             "token_endpoint": f"{base}/token",
+            "userinfo_endpoint": f"{base}/userinfo",
             "end_session_endpoint": f"{base}/sign-out",
             "jwks_uri": f"{base}/jwks.json",
             "scopes_supported": ["openid"],
             "response_types_supported": ["code"],
             "response_modes_supported": ["query"],
-            "grant_types_supported": ["authorization_code", "refresh_token", "client_credentials"],
+            "grant_types_supported": GRANT_TYPES,
             "code_challenge_methods_supported": ["S256"],
             "subject_types_supported": ["public"],
-            "id_token_signing_alg_values_supported": ["EdDSA"],
+            "id_token_signing_alg_values_supported": ["EdDSA", "RS256"],
             "token_endpoint_auth_methods_supported": [
                 "none",
                 "client_secret_basic",
@@ -138,14 +140,15 @@ class Provider(ABC):
         return JSONResponse(described, headers=_READABLE)
 
     async def jwks(self, _: Request) -> Response:
-        """The public key."""
-        return JSONResponse(self._signer.key_set(), headers=_READABLE)
+        """The public keys. The first request creates the RSA key, which takes a moment."""
+        keys = await asyncio.to_thread(self._signer.id_token_keys)
+        return JSONResponse(keys, headers=_READABLE)
 
     async def authorize(self, request: Request) -> Response:
         """Return to the page with a code for the person who signs in."""
         asked, session = request.query_params, request.cookies.get(SESSION, "")
         page = asked.get("redirect_uri", "")
-        if page not in [origin + BACK for origin in self._origins]:
+        if page not in self._redirects.signed_in:
             return PlainTextResponse(UNKNOWN_PAGE, 400)
         if asked.get("code_challenge_method") != "S256" or not asked.get("code_challenge"):
             return PlainTextResponse("needs a code_challenge with S256", 400)
@@ -171,19 +174,41 @@ class Provider(ABC):
     async def token(self, request: Request) -> Response:
         """Tokens for a code and its verifier, for a refresh token, or for the credential of a system."""
         async with request.form() as form:
-            if form.get("grant_type") == "client_credentials":
-                return await self._for_system(self._system(request, form))
-            if form.get("grant_type") == "refresh_token":
+            kind = form.get("grant_type")
+            if kind == "client_credentials":
+                return await self._for_system(self._system(request, form), form.get("scope"))
+            if kind == "refresh_token":
                 given = await self._for_refresh_token(str(form.get("refresh_token")))
-            else:
+            elif kind and kind not in GRANT_TYPES and "code" not in form:
+                return JSONResponse({"error": "unsupported_grant_type"}, 400, _NOT_KEPT)
+            else:  # releases took a code with any grant type
                 given = await self._for_code(form)
         return _tokens(given) if given else JSONResponse({"error": "invalid_grant"}, 400, _NOT_KEPT)
+
+    async def userinfo(self, request: Request) -> Response:
+        """The ``sub`` of an access token (OpenID Connect Core 1.0, section 5.3). ``GET /v1/me`` says more."""
+        if request.method == "OPTIONS":
+            return Response(
+                None, 204, _READABLE | {"Access-Control-Allow-Headers": "Authorization"}
+            )
+        token = credentials_in(request.headers.get("authorization"), "Bearer")
+        if sub := self._signer.subject_of(token or ""):
+            return JSONResponse({"sub": sub}, headers=_NOT_KEPT)
+        challenge = 'Bearer error="invalid_token"' if token else "Bearer"
+        return Response(None, 401, _NOT_KEPT | {"WWW-Authenticate": challenge})
 
     async def sign_out(self, request: Request) -> Response:
         """End the session for all pages (OpenID Connect RP-Initiated Logout 1.0). An unknown page is not returned to."""
         asked = request.query_params
+        if request.method == "POST":  # from another site, only a GET brings the cookie
+            async with request.form() as form:
+                given = {**asked, **form}
+            kept: dict[str, object] = {
+                name: given[name] for name in ("post_logout_redirect_uri", "state") if name in given
+            }
+            return RedirectResponse(f"{PREFIX}/sign-out?{urlencode(kept)}", 303)
         page = asked.get("post_logout_redirect_uri", "")
-        if page not in [origin + path for origin in self._origins for path in ("", "/", BACK)]:
+        if page not in self._redirects.signed_out:
             page = self._url + BACK
         self._sessions.end(request.cookies.get(SESSION, ""))
         response = _back(page, asked)
@@ -236,7 +261,7 @@ class Provider(ABC):
             return None
         if page == self._url + BACK:  # the own pages renew with the cookie
             sub, roles = grant.account
-            return {"access_token": self._signer.token(sub=sub, roles=roles)}
+            return {"access_token": self._signer.token(sub=sub, roles=roles), "scope": "openid"}
         renewal = Renewal(grant.session, asked.get("client_id", PAGES))
         claims = {"nonce": asked["nonce"]} if "nonce" in asked else {}
         return await self._for_page(renewal, self._sessions.refresh_token(renewal), **claims)
@@ -264,6 +289,7 @@ class Provider(ABC):
                 sub=sub, roles=roles, lifetime_seconds=seconds, now=lambda: now
             ),
             "expires_in": seconds,
+            "scope": "openid",
             "refresh_token": refresh_token,
             "id_token": self._signer.id_token(
                 iss=self._url + PREFIX,
@@ -276,9 +302,10 @@ class Provider(ABC):
             ),
         }
 
-    async def _for_system(self, system: str) -> Response:
+    async def _for_system(self, system: str, asked_scope: object) -> Response:
         if await self.admit(system):
-            return _tokens({"access_token": await self.token_of(system)})
+            scope = {"scope": Scope.CIRCULARS} if asked_scope else {}
+            return _tokens({"access_token": await self.token_of(system), **scope})
         # Some clients send their password only if they are asked for it (RFC 9110, section 15.5.2).
         asking = {"WWW-Authenticate": 'Basic realm="gongyue"'}
         return JSONResponse({"error": "invalid_client"}, 401, _NOT_KEPT | asking)
@@ -294,13 +321,6 @@ class Provider(ABC):
         return name if _is_system(name) and self._signer.proven(secret) == name else ""
 
 
-def _can_sign_in(origin: str, url: str) -> bool:
-    """Anybody on the network can answer for a page without https, and would get the tokens of its visitors."""
-    if origin.startswith("http://") and url.startswith("https://"):
-        return bool(re.fullmatch(r"http://(localhost|127\.0\.0\.1|\[::1\])(:\d+)?", origin))
-    return "://" in origin
-
-
 def _is_system(name: str) -> bool:
     """The address of a person can begin in the same way."""
     return name.startswith(SYSTEM) and "@" not in name
@@ -314,7 +334,8 @@ def _tokens(given: Mapping[str, object]) -> Response:
 def _back(page: str, asked: QueryParams, **result: str) -> Response:
     if "state" in asked:
         result["state"] = asked["state"]
-    return RedirectResponse(f"{page}?{urlencode(result)}" if result else page, 303)
+    mark = "&" if "?" in page else "?"
+    return RedirectResponse(f"{page}{mark}{urlencode(result)}" if result else page, 303)
 
 
 def _wants_anew(asked: QueryParams, session: str) -> bool:

@@ -5,6 +5,7 @@ import json
 import os
 import secrets
 import tempfile
+import threading
 import time
 from base64 import urlsafe_b64encode
 from collections.abc import Callable, Collection
@@ -14,15 +15,17 @@ from pathlib import Path
 from typing import Any
 
 import jwt
+from cryptography.hazmat.primitives.asymmetric import rsa
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from jwt import PyJWK, PyJWTError
-from jwt.algorithms import OKPAlgorithm
+from jwt.algorithms import OKPAlgorithm, RSAAlgorithm
 from starlette.applications import Starlette
 from starlette.requests import Request
 from starlette.responses import JSONResponse
 from starlette.routing import Route
 
 from shared.kernel.actor import TOKEN_ROLES, Role
+from shared.logs import get_logger
 
 JWKS_PATH = "/.well-known/jwks.json"
 LIFETIME_SECONDS = 15 * 60
@@ -30,9 +33,14 @@ AUDIENCE = "gongyue"
 PAGES = "pages"
 """The client that gets the tokens of people."""
 
+RS256_CLIENT = "pages-rs256"
+"""Its ID tokens are signed with RS256, because some libraries know no EdDSA."""
+
 PROOF = "proof+jwt"
 
-_PUBLIC = ("kty", "crv", "x", "kid", "use", "alg")
+_PUBLIC = ("kty", "crv", "x", "n", "e", "kid", "use", "alg")
+
+log = get_logger(__name__)
 
 
 class UnusableKeyFile(SystemExit):
@@ -57,10 +65,27 @@ class Signer:
         self._audience = audience
         self._jwk = _new_key() if key_file is None else _stored_key(key_file)
         self.key_id: str = self._jwk["kid"]
+        self._rsa_file = key_file and key_file.with_name(f"{key_file.stem}-rsa.json")
+        self._rsa: PyJWK | None = None
+        self._rsa_public: dict[str, Any] = {}
+        self._rsa_lock = threading.Lock()
 
     def key_set(self) -> dict[str, Any]:
-        """The public key as a JWKS."""
-        return {"keys": [{name: self._jwk[name] for name in _PUBLIC if name in self._jwk}]}
+        """The public key of access tokens as a JWKS."""
+        return {"keys": [_public(self._jwk)]}
+
+    def id_token_keys(self) -> dict[str, Any]:
+        """The public keys of ID tokens as a JWKS."""
+        self._rsa_key()
+        return {"keys": [_public(self._jwk), self._rsa_public]}
+
+    def _rsa_key(self) -> PyJWK:
+        """It is created when it is first needed. It has its own file, so that earlier releases can still read theirs."""
+        with self._rsa_lock:
+            if self._rsa is None:
+                jwk = _stored_rsa_key(self._rsa_file) if self._rsa_file else _new_rsa_key()
+                self._rsa, self._rsa_public = PyJWK(jwk), _public(jwk)
+            return self._rsa
 
     def token(
         self,
@@ -96,7 +121,19 @@ class Signer:
 
     def id_token(self, **claims: object) -> str:
         """An ID token (OpenID Connect Core 1.0, section 2). The API refuses it, because its ``iss`` is another."""
-        return jwt.encode(claims, PyJWK(self._jwk), headers={"kid": self.key_id})
+        key = self._rsa_key() if claims["aud"] == RS256_CLIENT else PyJWK(self._jwk)
+        return jwt.encode(claims, key, key.algorithm_name, headers={"kid": key.key_id})
+
+    def subject_of(self, access_token: str) -> str:
+        """The ``sub`` of a valid access token. Else an empty text."""
+        key = PyJWK(_public(self._jwk))
+        try:
+            claims = jwt.decode(
+                access_token, key, ["EdDSA"], audience=self._audience, issuer=self.issuer
+            )
+        except PyJWTError:
+            return ""
+        return str(claims["sub"])
 
     def proof(self, name: str, seconds: int) -> str:
         """A signed text that only ``proven`` accepts: the session of a person, or the secret of a system."""
@@ -106,7 +143,7 @@ class Signer:
 
     def proven(self, proof: str, late_seconds: int = 0) -> str:
         """The name in a proof that is still valid, or was so ``late_seconds`` ago. Else an empty text."""
-        key = PyJWK({name: self._jwk[name] for name in _PUBLIC if name in self._jwk})
+        key = PyJWK(_public(self._jwk))
         try:
             found = jwt.decode_complete(
                 proof, key, ["EdDSA"], audience=self.issuer, leeway=late_seconds
@@ -129,12 +166,36 @@ class Signer:
         return Starlette(routes=[Route(JWKS_PATH, jwks)])
 
 
+def _public(jwk: dict[str, Any]) -> dict[str, Any]:
+    return {name: jwk[name] for name in _PUBLIC if name in jwk}
+
+
 def _new_key() -> dict[str, Any]:
     jwk: dict[str, Any] = OKPAlgorithm.to_jwk(Ed25519PrivateKey.generate(), as_dict=True)
-    public = {name: jwk[name] for name in ("crv", "kty", "x")}
-    thumbprint = sha256(json.dumps(public, separators=(",", ":")).encode()).digest()  # RFC 7638
-    kid = urlsafe_b64encode(thumbprint).rstrip(b"=").decode()
-    return {**public, "d": jwk["d"], "kid": kid, "use": "sig", "alg": "EdDSA"}
+    return {**jwk, "kid": _thumbprint(jwk, "crv", "kty", "x"), "use": "sig", "alg": "EdDSA"}
+
+
+def _new_rsa_key() -> dict[str, Any]:
+    jwk: dict[str, Any] = RSAAlgorithm.to_jwk(rsa.generate_private_key(65537, 2048), as_dict=True)
+    return {**jwk, "kid": _thumbprint(jwk, "e", "kty", "n"), "use": "sig", "alg": "RS256"}
+
+
+def _thumbprint(jwk: dict[str, Any], *names: str) -> str:
+    """RFC 7638."""
+    public = json.dumps({name: jwk[name] for name in names}, separators=(",", ":"))
+    return urlsafe_b64encode(sha256(public.encode()).digest()).rstrip(b"=").decode()
+
+
+def _stored_rsa_key(key_file: Path) -> dict[str, Any]:
+    """A file that cannot be used must not stop clients that do not need it. A temporary key then signs."""
+    with suppress(OSError, ValueError, PyJWTError):
+        if not key_file.exists():
+            _store(_new_rsa_key(), key_file)
+        jwk = json.loads(key_file.read_bytes())
+        if isinstance(jwk, dict) and isinstance(PyJWK(jwk).key, rsa.RSAPrivateKey):
+            return jwk
+    log.warning("rsa_key_not_usable", file=str(key_file))
+    return _new_rsa_key()
 
 
 def _stored_key(key_file: Path) -> dict[str, Any]:

@@ -1,0 +1,136 @@
+"""What ordinary OpenID Connect libraries expect: RS256, their own redirect URI, UserInfo, and standard errors."""
+
+import asyncio
+import json
+import shutil
+from pathlib import Path
+
+import httpx
+import jwt
+import pytest
+from structlog.testing import capture_logs
+
+from services.signin.by_mail import create_provider
+from shared.serve import server
+from tests.architecture.source_code import ROOT
+from tests.integration.signin.test_cross_origin_sign_in import REFUSED, ZHAO, Visit, visit
+from tests.integration.signin.test_sign_in_by_mail import NO_API, SUITE, mail
+from tests.support.eventually import eventually
+from tests.support.mailbox import mailbox
+from tests.support.node import FOLDER, node_with
+from tests.support.other_page import PORTAL, authorize, for_code
+from tests.support.ports import free_port
+
+pytestmark = pytest.mark.slow
+
+__all__ = ["visit"]
+
+APPLICATION = "https://app.example"
+CALLBACK = f"{APPLICATION}/api/auth/callback/gongyue"
+
+
+async def algorithm_of(visit: Visit, tokens: dict, client: str) -> str:
+    """Verify an ID token with the published keys."""
+    keys = jwt.PyJWKSet.from_dict((await visit.page.get("/issuer/jwks.json")).json())
+    key = keys[jwt.get_unverified_header(tokens["id_token"])["kid"]]
+    assert jwt.decode(tokens["id_token"], key, [key.algorithm_name], audience=client)["sub"] == ZHAO
+    return key.algorithm_name
+
+
+async def test_only_the_new_client_gets_rs256_and_its_key_has_its_own_file(visit: Visit) -> None:
+    before = visit.key_file.read_bytes()
+    tokens = await visit.tokens(for_code(await visit.type_code(ZHAO, client_id="pages-rs256")))
+    assert await algorithm_of(visit, await visit.renew(tokens), "pages-rs256") == "RS256"
+    assert jwt.get_unverified_header(tokens["access_token"])["alg"] == "EdDSA"
+    assert await algorithm_of(visit, await visit.open_window(), "pages") == "EdDSA"
+    visit.start()
+    assert await algorithm_of(visit, tokens, "pages-rs256") == "RS256", "after a restart"
+    assert visit.key_file.read_bytes() == before
+    keys = (await visit.page.get("/issuer/jwks.json")).json()["keys"]
+    assert [key.keys() & {"d", "p", "q"} for key in keys] == [set(), set()]
+    assert visit.key_file.with_name("issuer-rsa.json").stat().st_mode & 0o077 == 0
+
+
+async def test_a_damaged_rsa_key_stops_no_client(visit: Visit) -> None:
+    visit.key_file.with_name("issuer-rsa.json").write_text("{")
+    with capture_logs() as lines:
+        assert await algorithm_of(visit, await visit.sign_in(), "pages") == "EdDSA"
+    assert "rsa_key_not_usable" in [line["event"] for line in lines]
+
+
+async def test_listed_redirect_uris_match_exactly(visit: Visit) -> None:
+    ignored = ("http://app.example/back", "https://*.example/back", f"{APPLICATION}/#back", "/back")
+    listed = " ".join((f"{CALLBACK},{CALLBACK}?tenant=1", *ignored))
+    with capture_logs() as lines:
+        visit.start(sign_in_origins="none", sign_in_redirect_uris=listed)
+    assert [line["event"] for line in lines] == ["redirect_uri_ignored"] * len(ignored)
+    back = await visit.type_code(ZHAO, redirect_uri=f"{CALLBACK}?tenant=1")
+    assert httpx.URL(back.headers["location"]).params.keys() == {"tenant", "code"}
+    for other in (*ignored, f"{CALLBACK}/", f"{CALLBACK}?tenant=2", f"{APPLICATION}/signed-in"):
+        assert (await visit.browser.get(authorize(redirect_uri=other))).status_code == 400, other
+
+
+async def test_userinfo_takes_only_access_tokens(visit: Visit) -> None:
+    tokens = await visit.sign_in()
+
+    async def answer(method: str, kind: str) -> httpx.Response:
+        headers = {"Authorization": f"Bearer {tokens[kind]}"}
+        return await visit.page.request(method, "/issuer/userinfo", headers=headers)
+
+    for method in ("GET", "POST"):
+        assert (await answer(method, "access_token")).json() == {"sub": ZHAO}
+    for kind in ("id_token", "refresh_token"):
+        refused = await answer("GET", kind)
+        assert refused.status_code == 401
+        assert "invalid_token" in refused.headers["www-authenticate"]
+    allowed = (await visit.page.options("/issuer/userinfo")).headers
+    assert allowed["access-control-allow-headers"] == "Authorization"
+
+
+async def test_a_form_of_another_site_signs_out(visit: Visit) -> None:
+    tokens = await visit.sign_in()
+    form = {"post_logout_redirect_uri": PORTAL, "state": "7", "id_token_hint": tokens["id_token"]}
+    without_cookie = await visit.page.post("/issuer/sign-out", data=form)
+    back = await visit.browser.get(without_cookie.headers["location"])
+    assert back.headers["location"] == f"{PORTAL}?state=7"
+    assert await visit.renew(tokens) == REFUSED
+
+
+async def test_the_token_endpoint_names_the_scope_and_unknown_grant_types(visit: Visit) -> None:
+    form = for_code(await visit.type_code(ZHAO, scope="openid profile email"))
+    assert await visit.tokens({"grant_type": "password"}) == {"error": "unsupported_grant_type"}
+    del form["grant_type"]  # as released
+    assert (await visit.tokens(form))["scope"] == "openid"
+
+
+async def test_an_application_signs_in_with_authjs(tmp_path: Path) -> None:
+    node, port = await asyncio.to_thread(node_with, "@auth/core@0.41.3"), free_port()
+    script = shutil.copy(ROOT / "tests/e2e/frontend/authjs.mjs", FOLDER)
+    url = f"http://127.0.0.1:{port}"
+    suite = SUITE.model_copy(update={"public_url": url, "sign_in_redirect_uris": CALLBACK})
+    async with mailbox() as mails, httpx.AsyncClient(trust_env=False) as browser:
+        issuer = server(
+            create_provider(tmp_path / "key.json", suite, mail(mails.url), NO_API), port=port
+        )
+        serving = asyncio.create_task(issuer.serve())
+        await eventually(lambda: asyncio.sleep(0, issuer.started))
+        application = await asyncio.create_subprocess_exec(
+            node,
+            script,
+            f"{url}/issuer",
+            APPLICATION,
+            stdin=asyncio.subprocess.PIPE,
+            stdout=asyncio.subprocess.PIPE,
+        )
+        try:
+            form = (await application.stdout.readline()).decode().strip()
+            await browser.post(form, data={"address": ZHAO})
+            back = await browser.post(form, data={"code": str(mails.to(ZHAO)[0]["Subject"])[:9]})
+            session, _ = await application.communicate(back.headers["location"].encode())
+        finally:
+            if application.returncode is None:
+                application.kill()
+                await application.wait()
+            issuer.should_exit = True
+            await serving
+    assert json.loads(session)["user"]["name"] == ZHAO
