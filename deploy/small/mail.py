@@ -56,8 +56,9 @@ def send(settings: Mapping[str, str], to: str, subject: str, text: str) -> None:
         if authorities := settings.get("GONGYUE_CA_FILE"):
             tls.load_verify_locations(authorities)
         options = mail_server(settings["NOTIFICATIONS_SMTP_URL"])
-        async with MailConnection(timeout=SECONDS, tls_context=tls, **options) as server:
-            await server.sendmail(sender, [to], email.as_bytes())
+        server = MailConnection(timeout=SECONDS, tls_context=tls, **options)
+        async with server:
+            await server.send(sender, to, email.as_bytes())
 
     try:
         asyncio.run(deliver())

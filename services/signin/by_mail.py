@@ -43,6 +43,7 @@ from shared.kernel.headers import network_of
 from shared.kernel.text import normal_form
 from shared.logs import get_logger
 from shared.mail import fault_of, reason_of
+from shared.mail_pool import PoolBusy
 from shared.settings import SuiteSettings, officers_in
 
 log = get_logger(__name__)
@@ -253,9 +254,10 @@ class SignInByMail(Provider):
             return self._page("address", 429, message=MESSAGES["many"], address=address)
         except (SMTPException, OSError) as fault:
             log.warning("sign_in_code_not_sent", reason=reason_of(fault))
-            if own := fault_of(fault, address):
+            is_busy = isinstance(fault, PoolBusy)
+            if own := None if is_busy else fault_of(fault, address):
                 await self._mailbox.note(own)
-            message = MESSAGES["mailbox" if own else "unsent"]
+            message = MESSAGES["mailbox" if own or is_busy else "unsent"]
             response = self._page("address", 503, message=message, address=address, is_unsent=True)
         else:
             response = self._page("code", 200, address=address, is_busy=later is not None)

@@ -1,22 +1,21 @@
 """The e-mail with a code to sign in."""
 
-import asyncio
+import time
+from collections import deque
 from collections.abc import Mapping
 from email.message import EmailMessage
 from email.utils import formatdate, make_msgid, parseaddr
 from typing import Any, Protocol
 from urllib.parse import urlsplit
 
-from pydantic import SecretStr
-
 from shared.kernel.association import ANY_SERVER, Association, Sender, from_header, signed
 from shared.kernel.codes import in_groups
-from shared.mail import MailConnection
-from shared.settings import SuiteSettings, mail_server
+from shared.mail import is_before_recipient
+from shared.mail_pool import MailPool, PoolBusy
+from shared.settings import SuiteSettings
 
-SEND_SECONDS = 20
-PLACES = 20
-"""Connections to the mail server at the same time. Notices need as many, and servers often accept 50 from one address."""
+FAILURES_A_MINUTE = 4
+"""After this many failed connections, further codes fail at once. A provider that has barred us counts every connection."""
 
 SIGNATURE = ("name_zh", "name_en", "office_address", "telephone")
 LETTER = """\
@@ -36,8 +35,7 @@ for it, ignore this e-mail.
 class MailSettings(Protocol):
     """What sign-in needs of the settings of notifications, which it must not import."""
 
-    @property
-    def smtp_url(self) -> SecretStr: ...
+    def mail_pool(self, suite: SuiteSettings) -> MailPool: ...
 
     @property
     def mail_from(self) -> str: ...
@@ -51,16 +49,28 @@ class Letters:
 
     def __init__(self, suite: SuiteSettings, mail: MailSettings) -> None:
         self._url = suite.public_url.rstrip("/")
-        self._server = {**mail_server(mail.smtp_url.get_secret_value()), "tls_context": suite.tls()}
+        self._pool = mail.mail_pool(suite)
         self._sender = mail.mail_from
-        self._places = asyncio.Semaphore(PLACES)
+        self._failures: deque[tuple[float, Exception]] = deque(maxlen=FAILURES_A_MINUTE)
 
     async def send(self, address: str, code: str, association: Mapping[str, Any]) -> None:
         """Send ``code`` to ``address``. ``association``: as the API shows it. Raises SMTPException and OSError."""
         known = Association(**{name: association.get(name) for name in SIGNATURE})
         email = self._written(address, code, Sender(self._sender, known))
-        async with self._places, MailConnection(timeout=SEND_SECONDS, **self._server) as server:
-            await server.sendmail(parseaddr(self._sender)[1], [address], email)
+        if (
+            len(self._failures) == FAILURES_A_MINUTE
+            and time.monotonic() - self._failures[0][0] < 60
+        ):
+            raise self._failures[-1][1].with_traceback(None)
+        try:
+            await self._pool.send(parseaddr(self._sender)[1], address, email, is_urgent=True)
+        except PoolBusy:
+            raise
+        except Exception as error:
+            if is_before_recipient(error):
+                self._failures.append((time.monotonic(), error))
+            raise
+        self._failures.clear()
 
     def _written(self, address: str, code: str, sender: Sender) -> bytes:
         shown = in_groups(code)

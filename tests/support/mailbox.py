@@ -4,7 +4,7 @@ import asyncio
 import socket
 import ssl
 import time
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 from email import message_from_bytes, policy
 from email.message import EmailMessage
@@ -89,6 +89,7 @@ async def mailbox(
     seconds: float = 0,
     tls: ssl.SSLContext | None = None,
     listener: socket.socket | None = None,
+    protocol: Callable[..., SMTP] = SMTP,
     **options: Any,
 ) -> AsyncIterator[Mailbox]:
     """Run a mail server until the block ends. With ``tls``, connections begin with a handshake.
@@ -101,7 +102,7 @@ async def mailbox(
     loop = asyncio.get_running_loop()
     listener = listener or socket.create_server(("127.0.0.1", 0))
     server = await loop.create_server(
-        lambda: SMTP(box, hostname="mail.test", loop=loop, **options), sock=listener, ssl=tls
+        lambda: protocol(box, hostname="mail.test", loop=loop, **options), sock=listener, ssl=tls
     )
     port = server.sockets[0].getsockname()[1]
     box.url = f"smtps://localhost:{port}" if tls else f"smtp://127.0.0.1:{port}"

@@ -87,6 +87,7 @@ class MailboxOut(View):
             "fault": "limit",
             "since": "2026-10-08T02:15:00Z",
             "emails_waiting": 12,
+            "refuses_content": False,
         }
     )
 
@@ -94,6 +95,12 @@ class MailboxOut(View):
     fault: MailboxFault | None = None
     since: datetime | None = None
     emails_waiting: Annotated[int | None, Field(description="They leave by themselves.")] = None
+    refuses_content: Annotated[
+        bool | None,
+        Field(
+            description="With the fault `sender`: the server accepts the recipients, and then refuses every e-mail."
+        ),
+    ] = None
 
 
 class ReportMailbox(Body):
@@ -112,7 +119,11 @@ async def read_mailbox(desk: CurrentDesk) -> MailboxOut:
         return MailboxOut(is_refusing=known is not None)
     waiting = await count_waiting(desk.reading)
     return MailboxOut(
-        is_refusing=True, fault=known.fault, since=known.since, emails_waiting=waiting
+        is_refusing=True,
+        fault=known.fault,
+        since=known.since,
+        emails_waiting=waiting,
+        refuses_content=known.refuses_content,
     )
 
 
@@ -123,5 +134,8 @@ async def read_mailbox(desk: CurrentDesk) -> MailboxOut:
     summary="Report on the mailbox",
 )
 async def report_mailbox(body: ReportMailbox, desk: CurrentDesk) -> None:
-    """Sign-in by e-mail calls this, because it sends its codes itself, and can be another process."""
+    """Sign-in by e-mail calls this, because it sends its codes itself, and can be another process.
+
+    A fault raises the alarm, but stops no e-mail.
+    """
     await note_fault(desk.work, body.fault)

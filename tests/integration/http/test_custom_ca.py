@@ -14,6 +14,7 @@ import pytest
 from services.notifications.mail.outbound import Mailer
 from services.notifications.notices.domain.attempt import AttemptOutcome
 from shared.http.jwks import fetch_key_set
+from shared.mail_pool import MailPool
 from shared.settings import SuiteSettings
 from tests.support.certificates import authority, pem
 from tests.support.issuing import KEY_SET
@@ -62,7 +63,7 @@ async def test_email_is_sent(certificates: tuple[ssl.SSLContext, SuiteSettings])
             (suite, AttemptOutcome.DELIVERED),
             (SuiteSettings(), AttemptOutcome.FAULT),
         ):
-            mailer = Mailer(box.url, settings.tls())
+            mailer = Mailer(MailPool(box.url, settings.tls()))
             answer = await mailer.send("a@office.example", "b@unit.example", EMAIL)
             mailer.close()
             assert answer.outcome is outcome

@@ -5,6 +5,8 @@ from dataclasses import dataclass
 from email import message_from_bytes, policy
 from email.message import Message
 
+from shared.kernel.mailbox import decoded
+
 NO_SUCH_ADDRESS = frozenset({"5.1.1", "5.1.2", "5.1.3", "5.1.6", "5.1.10", "5.2.1"})
 """The enhanced status codes of addresses that do not exist or take no e-mail (RFC 3463, RFC 7505).
 
@@ -70,7 +72,7 @@ def returned_by(report: bytes) -> list[Returned]:
     for part in message.walk():
         address = _recipient_in(part)
         if address and str(part["Action"]).strip().lower() == "failed":
-            status, diagnostic = str(part["Status"] or ""), str(part["Diagnostic-Code"] or "")
+            status, diagnostic = str(part["Status"] or ""), _diagnostic_in(part)
             # Some servers write 5.0.0 for everything, and the other server's answer below it.
             said = _DIAGNOSTIC.sub("", diagnostic) if _VAGUE.match(status) else status
             words = without_address(f"{status} {diagnostic}", address)
@@ -78,6 +80,12 @@ def returned_by(report: bytes) -> list[Returned]:
             is_missing = is_certain or suggests_no_such_address(without_address(said, address))
             found.append(Returned(address, words, is_certain, is_missing))
     return found
+
+
+def _diagnostic_in(part: Message) -> str:
+    """The other server's reply, which can be in GBK."""
+    found = (value for name, value in part.raw_items() if name.lower() == "diagnostic-code")
+    return str(policy.default.header_fetch_parse("Diagnostic-Code", decoded(next(found, ""))))
 
 
 def _recipient_in(part: Message) -> str | None:

@@ -16,9 +16,10 @@ from services.notifications.mail.domain.email_layout import (
 )
 from services.notifications.mail.outbound import Mailer
 from services.notifications.mail.store import last_contacts, letters, officer_emails
-from services.notifications.mail.store.mailbox import find_fault, note_fault, spare_attempts
+from services.notifications.mail.store.mailbox import note_probe, sendable, spare_attempts
 from services.notifications.mail.store.mandates import find_mandate, with_recent_news
 from services.notifications.mail.store.notice_letters import gets_it_as_contact
+from services.notifications.mail.usecases.breaker import judged
 from services.notifications.mail.usecases.unsubscription import (
     OFFICER,
     officer_token,
@@ -39,7 +40,6 @@ from shared.db.mandates import represented
 from shared.db.work import Database, Work
 from shared.kernel.actor import Scope
 from shared.kernel.association import Sender
-from shared.kernel.mailbox import LIMITS_END_WITHIN, MailboxFault
 
 
 async def tell_of_unreached(work: Work, units: Sequence[str]) -> None:
@@ -65,23 +65,22 @@ class LetterBox:
     async def send(self, database: Database) -> int:
         """Send the letters that are due. Stops if our own mailbox is at fault."""
         count = 0
-        try:
-            while await self._send_next(database):
-                count += 1
-        finally:
-            self._mailer.close()
+        while await self._send_next(database):
+            count += 1
         return count
 
     async def _send_next(self, database: Database) -> bool:
         async with database.begin() as work:
-            taken = await letters.take_letter(work)
+            taken = await letters.take_letter(work) if await sendable(work, 1) else None
             if taken is None:
                 return False
             email = await self._email_of(work, taken)
             if email is None:
                 await letters.forget(work, taken.id)
                 return True
+            await note_probe(work)
         answer = await self._mailer.send(parseaddr(self._sender)[1], taken.address, email)
+        answer = await judged(database, answer, taken.address)
         async with database.begin() as work:
             await _record(work, taken, answer)
         return answer.mailbox_fault is None
@@ -143,6 +142,9 @@ class LetterBox:
 
 
 async def _record(work: Work, taken: Any, answer: Answer) -> None:
+    if answer.outcome is AttemptOutcome.INTERRUPTED:
+        await letters.put_back(work, taken.id)
+        return
     is_sent = answer.outcome is AttemptOutcome.DELIVERED
     said = None if is_sent else answer.body.decode("utf-8", "replace")
     next_at = None if is_sent else _next_try_at(answer, taken.attempts, work.now)
@@ -154,8 +156,6 @@ async def _record(work: Work, taken: Any, answer: Answer) -> None:
     await letters.settle(work, taken.id, next_at, said)
     if answer.mailbox_fault:
         await spare_attempts(work, taken.id)
-    if is_sent or answer.mailbox_fault:
-        await note_fault(work, answer.mailbox_fault)
 
 
 async def take_returned_letters(work: Work, returned: Mapping[str, str]) -> None:
@@ -196,15 +196,3 @@ def _next_try_at(answer: Answer, attempts: int, now: datetime) -> datetime | Non
     """When to write again after a failed attempt. None if the address does not exist, or did not take it in all attempts."""
     pause = pause_after(answer, attempts, now=now, lot=random.uniform(-1, 1))
     return None if pause is None else now + pause
-
-
-async def watch_mailbox(database: Database, mailer: Mailer, sender: str) -> int:
-    """End the alarm if the server lets us sign in. A limit can show only with a whole e-mail, so that alarm lasts a day. Returns 0."""
-    async with database.read() as reading:
-        known = await find_fault(reading)
-    if known is None or (known.fault == MailboxFault.LIMIT and known.age < LIMITS_END_WITHIN):
-        return 0
-    if await mailer.lets_in(sender):
-        async with database.begin() as work:
-            await note_fault(work, None)
-    return 0

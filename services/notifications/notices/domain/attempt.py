@@ -120,6 +120,7 @@ class Answer:
     ``shown``: whether the endpoint's owner may see the body. False if the target is in an allowed private network.
     ``is_missing``: a mail server said that there is no such address, with or without the code for it.
     ``mailbox_fault``: the association's own mailbox is the cause, so the attempt does not count.
+    ``is_after_data``: a mail server accepted the recipient, and refused the content.
     """
 
     outcome: AttemptOutcome
@@ -129,6 +130,7 @@ class Answer:
     shown: bool = True
     is_missing: bool = False
     mailbox_fault: MailboxFault | None = None
+    is_after_data: bool = False
 
     @staticmethod
     def of(
@@ -171,7 +173,12 @@ def pause_after(
 
 
 def hold_asked_by(answer: Answer, now: datetime) -> timedelta:
-    """How long the receiver asks for no requests by ``Retry-After``: up to one day, or zero."""
+    """How long the receiver asks for no requests by ``Retry-After``: up to one day, or zero.
+
+    After a fault of our own mailbox, the address goes to the end of the queue, so that the next probe is for another one.
+    """
+    if answer.mailbox_fault:
+        return _SECONDS
     if answer.status not in _MAY_ASK_TO_WAIT or answer.retry_after is None:
         return timedelta(0)
     return _asked_for(answer.retry_after, now)

@@ -27,6 +27,7 @@ SELECT NOT EXISTS (SELECT FROM webhook_messages WHERE NOT is_expanded)
    AND NOT EXISTS (SELECT FROM webhook_queues WHERE due_at <= clock_timestamp() OR running <> '{}')
 """
 DUE_NOW = (
+    "UPDATE mailbox_faults SET next_probe_at = procedure_now() WHERE next_probe_at IS NOT NULL",
     "UPDATE webhook_deliveries SET next_attempt_at = clock_timestamp() WHERE status = 'pending'",
     "UPDATE webhook_queues SET due_at = clock_timestamp(), held_until = NULL WHERE running = '{}'",
 )

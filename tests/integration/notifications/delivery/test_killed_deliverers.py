@@ -15,7 +15,7 @@ from sqlalchemy import text
 
 from services.notifications.endpoints.domain.signing import webhook_id
 from services.notifications.endpoints.store import save_contacts
-from services.notifications.workers import MAIL_PLACES
+from shared.mail_pool import DEFAULT_CONNECTIONS
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.conftest import (
     KEYS,
@@ -233,7 +233,7 @@ async def test_every_address_gets_its_email_although_deliverers_are_killed(offic
     """At most those that were being sent when a process was killed arrive twice."""
     received = await mail_while_killed(office, 300, kills=1)
     assert len(received) == 300
-    assert received.total() <= 300 + 2 * MAIL_PLACES
+    assert received.total() <= 300 + 2 * DEFAULT_CONNECTIONS
 
 
 @pytest.mark.soak

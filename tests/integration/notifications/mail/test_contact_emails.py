@@ -18,6 +18,7 @@ from services.notifications.workers import Deliverer
 from shared.contracts.membership import BulletinPublished, Contact, ContactsAnnounced
 from shared.kernel.actor import Role
 from shared.kernel.terms import morning_of
+from shared.mail_pool import MailPool
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.conftest import settings_of
 from tests.integration.notifications.delivery.owners import CIRCULAR, Owners, owners_of, said
@@ -34,7 +35,7 @@ async def mailing(office: Office) -> AsyncIterator[tuple[Owners, Mailbox]]:
     """Deliver webhooks and e-mail until the block ends."""
     await office.go_to_office_hours()
     async with mailbox() as box, owners_of(office, with_mail=True) as owners:
-        mailer = Mailer(box.url)
+        mailer = Mailer(MailPool(box.url))
         keyring = settings_of(office).keyring
         mail = NoticeMail(office.database, mailer, keyring, SENDER, SUITE.public_url)
         running = asyncio.create_task(Deliverer(office.database, mail, keyring, is_mail=True).run())

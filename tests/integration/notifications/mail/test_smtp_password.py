@@ -13,6 +13,7 @@ from services.notifications.settings import NotificationsSettings
 from services.notifications.workers import check_mail_server
 from services.signin.by_mail import create_provider
 from shared.mail import PasswordNeedsTls
+from shared.mail_pool import MailPool
 from shared.settings import SuiteSettings
 from tests.integration.signin.test_sign_in_by_mail import NO_API
 from tests.support.certificates import Authority, authority
@@ -54,7 +55,7 @@ async def test_a_server_without_encryption_gets_no_password(
         )
         with pytest.raises(PasswordNeedsTls, match="NOTIFICATIONS_SMTP_URL") as refusal:
             await check_mail_server(settings, SuiteSettings())
-        answer = await Mailer(with_password(box.url)).send(SENDER, RECIPIENT, EMAIL)
+        answer = await Mailer(MailPool(with_password(box.url))).send(SENDER, RECIPIENT, EMAIL)
     assert answer.outcome is AttemptOutcome.FAULT
     assert (door.passwords, box.received) == ([], [])
     assert "NOTIFICATIONS_SMTP_URL" in caplog.text
@@ -79,7 +80,7 @@ async def test_a_code_to_sign_in_is_not_sent_with_a_readable_password(tmp_path: 
 async def test_the_password_is_sent_after_starttls(trusted: Authority) -> None:
     door = Door()
     async with mailbox(auth_callback=door, tls_context=trusted.serving("localhost")) as box:
-        mailer = Mailer(with_password(box.url), trusted.trusting())
+        mailer = Mailer(MailPool(with_password(box.url), trusted.trusting()))
         answer = await mailer.send(SENDER, RECIPIENT, EMAIL)
         mailer.close()
     assert (answer.outcome, door.passwords) == (AttemptOutcome.DELIVERED, [b"hunter2"])
@@ -90,6 +91,6 @@ async def test_a_wrong_password_and_a_server_that_is_away_are_faults_of_the_mail
 ) -> None:
     tls = trusted.serving("localhost")
     async with mailbox(auth_callback=lambda *_: False, tls_context=tls) as box:
-        mailer = Mailer(with_password(box.url), trusted.trusting())
+        mailer = Mailer(MailPool(with_password(box.url), trusted.trusting()))
         assert (await mailer.send(SENDER, RECIPIENT, EMAIL)).mailbox_fault == "password"
     assert (await mailer.send(SENDER, RECIPIENT, EMAIL)).mailbox_fault == "away"

@@ -4,6 +4,7 @@ import pytest
 
 from services.notifications.mail.outbound import Mailer
 from services.notifications.notices.domain.attempt import AttemptOutcome
+from shared.mail_pool import MailPool
 from tests.support.mailbox import mailbox
 
 SENDER, RECIPIENT = "notices@gongyue.example", "a@unit.example"
@@ -34,7 +35,7 @@ async def test_a_refusal_means_that_an_address_is_gone_only_if_it_says_so(
     where: str, answer: str, outcome: AttemptOutcome
 ) -> None:
     async with mailbox() as box:
-        mailer = Mailer(box.url)
+        mailer = Mailer(MailPool(box.url))
         box.refusals = {where: answer}
         refused = await mailer.send(SENDER, RECIPIENT, EMAIL)
         box.refusals = {}
@@ -51,7 +52,7 @@ async def test_words_without_a_code_are_about_the_recipient_only_if_it_was_refus
     where: str, is_missing: bool
 ) -> None:
     async with mailbox() as box:
-        mailer = Mailer(box.url)
+        mailer = Mailer(MailPool(box.url))
         box.refusals = {where: "550 User not found"}
         answer = await mailer.send(SENDER, RECIPIENT, EMAIL)
         mailer.close()

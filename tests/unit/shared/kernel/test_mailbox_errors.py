@@ -11,6 +11,7 @@ PASSWORD, LIMIT, SENDER, AWAY = MailboxFault
     ("answer", "step", "fault"),
     [
         ("535 Login fail. Account is abnormal, or password is incorrect", PASSWORD, PASSWORD),
+        ("535 Error: daily login frequency limited", PASSWORD, PASSWORD),
         ("454 4.7.0 Temporary authentication failure", PASSWORD, AWAY),
         ("530 5.7.0 Authentication required", None, PASSWORD),
         ("550 5.4.5 Daily user sending limit exceeded", None, LIMIT),

@@ -1,0 +1,55 @@
+"""The circuit breaker for e-mail (RFC 5321, 4.5.4.1), and the alarm that goes with it.
+
+It opens when our own mailbox refuses a notice. One e-mail at a time then probes the server, and the others wait. Its state is in
+the database, so all processes share it. Sign-in only raises the alarm, because anybody can type an address there.
+"""
+
+from dataclasses import replace
+
+from services.notifications.mail.outbound import Mailer
+from services.notifications.mail.store import mailbox
+from services.notifications.notices.domain.attempt import Answer, AttemptOutcome
+from shared.db.work import Database, Work
+from shared.kernel.mailbox import LIMITS_END_WITHIN, REFUSED_RECIPIENTS, MailboxFault
+from shared.logs import get_logger
+
+log = get_logger(__name__)
+
+
+async def judged(database: Database, answer: Answer, recipient: str) -> Answer:
+    """Open or close the breaker after an attempt. Returns ``answer``, with a mailbox fault if counting has shown one."""
+    try:
+        async with database.begin() as work:
+            return await _judged(work, answer, recipient)
+    except Exception as error:  # a delivered e-mail must still be recorded as delivered
+        log.warning("mailbox_state_not_saved", fault=type(error).__name__)
+        return answer
+
+
+async def _judged(work: Work, answer: Answer, recipient: str) -> Answer:
+    if answer.outcome is AttemptOutcome.DELIVERED:
+        await mailbox.note_fault(work, None)
+    is_unexplained = answer.is_after_data and not (answer.mailbox_fault or answer.is_missing)
+    is_many = is_unexplained and await mailbox.count_refusal(work, recipient) >= REFUSED_RECIPIENTS
+    if is_many:
+        answer = replace(answer, mailbox_fault=MailboxFault.SENDER)
+    if answer.mailbox_fault:
+        await mailbox.note_fault(work, answer.mailbox_fault)
+        await mailbox.open_breaker(work, refuses_content=is_many)
+    return answer
+
+
+async def watch_mailbox(database: Database, mailer: Mailer, sender: str) -> int:
+    """End the alarm if the server lets us sign in. Returns 0.
+
+    A limit shows only with a whole e-mail, so that alarm lasts a day. One for refused content lasts until an e-mail is delivered.
+    """
+    async with database.read() as reading:
+        known = await mailbox.find_fault(reading)
+    if known is None or known.refuses_content:
+        return 0
+    is_limited = known.fault == MailboxFault.LIMIT and known.age < LIMITS_END_WITHIN
+    if not is_limited and await mailer.lets_in(sender):
+        async with database.begin() as work:
+            await mailbox.end_alarm(work)
+    return 0

@@ -1,0 +1,290 @@
+"""E-mail through the mailboxes of 163.com, qq.com and Microsoft 365, with their limits and their replies."""
+
+import asyncio
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from dataclasses import dataclass
+from datetime import timedelta
+from pathlib import Path
+
+import httpx
+import pytest
+from aiosmtpd.smtp import AuthResult
+from pydantic import SecretStr
+
+from services.notifications.mail.domain.bounces import returned_by
+from services.notifications.mail.outbound import Mailer
+from services.notifications.mail.usecases.breaker import watch_mailbox
+from services.notifications.mail.usecases.letters import HOME, write_at_once
+from services.notifications.service import notifications
+from services.notifications.settings import NotificationsSettings
+from services.signin.by_mail import create_provider
+from shared.contracts.membership import Contact, ContactsAnnounced
+from shared.db.wakeups import Topic
+from shared.kernel.actor import Role
+from shared.kernel.mailbox import MailboxFault
+from shared.mail_pool import MailPool
+from tests.integration.notifications.conftest import Office
+from tests.integration.notifications.delivery.owners import Owners, owners_of
+from tests.integration.notifications.mail.test_smtp_password import (
+    EMAIL,
+    RECIPIENT,
+    SENDER,
+    trusted,
+    with_password,
+)
+from tests.integration.signin import test_sign_in_by_mail as sign_in
+from tests.support.certificates import Authority
+from tests.support.eventually import eventually
+from tests.support.hosted_mailbox import Provider
+from tests.support.mailbox import Mailbox, mailbox
+from tests.support.other_page import authorize
+from tests.support.suite import SUITE
+from tests.support.timers import run_timer
+
+pytestmark = pytest.mark.slow
+
+__all__ = ["trusted"]
+
+BARRED = "421 HL:ICC 163 smtp7"
+FAILURES = "SELECT max(failures) FROM webhook_deliveries"
+
+
+@dataclass
+class Sending:
+    """The service's own worker for e-mail, and a provider."""
+
+    office: Office
+    owners: Owners
+    box: Mailbox
+    provider: Provider
+    settings: NotificationsSettings
+
+    async def circular_to(self, count: int) -> None:
+        units = [self.office.register.accede() for _ in range(count)]
+        await self.office.tell()
+        contacts = [Contact(member_id=u, email=f"{n}@unit.example") for n, u in enumerate(units)]
+        await self.owners.announce(ContactsAnnounced(contacts_id="con_1", contacts=contacts))
+        await self.office.issue()
+
+    async def alarm(self) -> dict:
+        return await self.office.secretary.get("/v1/mailbox")
+
+    async def rests(self) -> None:
+        """Wait until the breaker is open, its next probe is not due, and nothing is being sent."""
+        await eventually(
+            lambda: self.office.scalar(
+                "SELECT EXISTS (SELECT FROM mailbox_faults WHERE next_probe_at > procedure_now())"
+                " AND NOT EXISTS (SELECT FROM webhook_queues WHERE running <> '{}')"
+            )
+        )
+
+    async def next_probe(self) -> timedelta:
+        """Let the pause before the next probe pass. Returns its length."""
+        pause = await self.office.scalar(
+            "SELECT next_probe_at - procedure_now() FROM mailbox_faults"
+        )
+        await self.office.execute("UPDATE test_clock SET advance = advance + :pause", pause=pause)
+        self.office.database.wakeups.wake({Topic.DELIVERIES})
+        return pause
+
+    async def have_arrived(self, count: int, within: int = 60) -> None:
+        async def all_are_there() -> bool:
+            return len({email["To"] for email in self.box.received}) >= count
+
+        await eventually(all_are_there, within=within)
+
+    async def ask_for_code(self, folder: Path, *addresses: str) -> list[int]:
+        """The statuses of the sign-in page, which shares this process."""
+        app = create_provider(folder / "key.json", sign_in.SUITE, self.settings, sign_in.NO_API)
+        form = authorize(redirect_uri=f"{sign_in.URL}/signed-in")
+        async with httpx.AsyncClient(
+            transport=httpx.ASGITransport(app), base_url=sign_in.URL
+        ) as http:
+            return [(await http.post(form, data={"address": one})).status_code for one in addresses]
+
+
+@asynccontextmanager
+async def sending(office: Office, provider: Provider, seconds: float = 0) -> AsyncIterator[Sending]:
+    await office.go_to_office_hours()
+    async with (
+        mailbox(seconds, protocol=provider) as box,
+        owners_of(office, with_mail=True) as owners,
+    ):
+        settings = NotificationsSettings(
+            database_url=office.service.settings.database_url,
+            smtp_url=SecretStr(box.url),
+            mail_from=SENDER,
+        )
+        (worker,) = (w for w in notifications(settings, SUITE).workers if w.name == "deliver_mail")
+        running = asyncio.create_task(worker.run(office.database))
+        try:
+            yield Sending(office, owners, box, provider, settings)
+        finally:
+            running.cancel()
+            await asyncio.gather(running, return_exceptions=True)
+
+
+@pytest.mark.parametrize(
+    "reply",
+    [
+        "554 DT:SPM 163 smtp7",
+        "554 5.2.2 mailbox full; STOREDRV.Submission.Exception:QuotaExceededException",
+    ],
+    ids=["163.com", "Exchange"],
+)
+async def test_refusals_after_data_raise_the_alarm_and_drop_nothing(
+    office: Office, reply: str
+) -> None:
+    async with sending(office, Provider()) as mail:
+        mail.box.refusals["DATA"] = reply
+        await mail.circular_to(30)
+        await mail.rests()
+        alarm = await mail.alarm()
+        assert (alarm["fault"], alarm["refuses_content"], alarm["emails_waiting"]) == (
+            "sender",
+            True,
+            30,
+        )
+        for _ in range(12):
+            await mail.next_probe()
+            await mail.rests()
+        assert len(mail.provider.recipients) == len(set(mail.provider.recipients)) <= 6 + 12
+        assert await office.scalar(FAILURES) == 1
+        await watch_mailbox(office.database, Mailer(mail.settings.mail_pool(SUITE)), SENDER)
+        assert (await mail.alarm())["is_refusing"], (
+            "the server lets us sign in, which proves nothing"
+        )
+
+        mail.box.refusals.clear()
+        await mail.next_probe()
+        await mail.have_arrived(30)
+        assert not (await mail.alarm())["is_refusing"]
+
+
+async def test_refusals_between_deliveries_count_against_their_recipients(office: Office) -> None:
+    async with sending(office, Provider()) as mail:
+        service = notifications(mail.settings, SUITE)
+        for number in range(12):
+            mail.box.refusals = {"DATA": "554 DT:SPM"} if number % 4 else {}
+            async with office.database.begin() as work:
+                await write_at_once(work, str(number), f"{number}@unit.example", [("a", "b")], HOME)
+            await run_timer(service, office.database, "send_letters")
+        assert not (await mail.alarm())["is_refusing"]
+
+
+@pytest.mark.parametrize("reply", ["535 Login fail", "535 Error: daily login frequency limited"])
+async def test_the_first_535_means_a_wrong_password(trusted: Authority, reply: str) -> None:
+    provider, refused = (
+        Provider(hangs_up_after_535=True),
+        AuthResult(success=False, handled=False, message=reply),
+    )
+    tls = {"tls_context": trusted.serving("localhost"), "authenticator": lambda *_: refused}
+    async with mailbox(protocol=provider, **tls) as box:
+        mailer = Mailer(MailPool(with_password(box.url), trusted.trusting()))
+        answer = await mailer.send(SENDER, RECIPIENT, EMAIL)
+    assert (answer.mailbox_fault, provider.logins) == (MailboxFault.PASSWORD, 1)
+
+
+async def test_a_server_that_has_barred_us_gets_few_connections(
+    office: Office, tmp_path: Path
+) -> None:
+    async with sending(office, Provider(greeting=BARRED)) as mail:
+        await mail.circular_to(150)
+        await mail.rests()
+        async with office.database.begin() as work:
+            await write_at_once(work, "letter", "person@unit.example", [("a", "b")], HOME)
+        service = notifications(mail.settings, SUITE)
+        assert await run_timer(service, office.database, "send_letters") == 0
+        visitors = [f"visitor{number}@unit.example" for number in range(10)]
+        assert set(await mail.ask_for_code(tmp_path, *visitors)) == {503}
+        pauses = []
+        while sum(pauses, timedelta()) < timedelta(minutes=1):
+            pauses.append(await mail.next_probe())
+            await mail.rests()
+        assert mail.provider.connections <= 10
+        assert pauses == sorted(pauses)
+        assert await office.scalar("SELECT max(attempts) FROM webhook_deliveries") == 1
+        assert await office.scalar(FAILURES) == 0
+
+        mail.provider.greeting = None
+        await mail.next_probe()
+        await mail.have_arrived(150)
+
+
+async def test_a_spent_connection_is_replaced_without_an_alarm(office: Office) -> None:
+    async with sending(office, Provider(emails_per_connection=5)) as mail:
+        await mail.circular_to(150)
+        await mail.have_arrived(150, within=90)
+        await mail.owners.idle()
+        assert await office.scalar("SELECT max(attempts) FROM webhook_deliveries") == 1
+        assert not (await mail.alarm())["is_refusing"]
+
+
+async def test_three_connections_carry_a_circular_and_codes_do_not_wait_behind_it(
+    office: Office, tmp_path: Path
+) -> None:
+    async with sending(office, Provider(connections_at_a_time=3), seconds=0.1) as mail:
+        await mail.circular_to(100)
+        await mail.have_arrived(1)
+        visitors = (mail.ask_for_code(tmp_path, f"visitor{n}@unit.example") for n in range(6))
+        assert await asyncio.gather(*visitors) == [[200]] * 6
+        await mail.have_arrived(106)
+        assert mail.provider.most_at_a_time == 3
+        assert not any("visitor" in email["To"] for email in mail.box.received[-20:])
+
+
+async def test_a_connection_too_many_is_tried_again() -> None:
+    """Another process uses the same mailbox."""
+    async with mailbox(0.2, protocol=Provider(connections_at_a_time=1)) as box:
+        first, second = (Mailer(MailPool(box.url)) for _ in range(2))
+
+        async def send(mailer: Mailer) -> None:
+            assert (await mailer.send(SENDER, RECIPIENT, EMAIL)).status == 250
+            mailer.close()
+
+        await asyncio.gather(send(first), send(second))
+
+
+async def test_what_visitors_type_at_sign_in_stops_no_email(office: Office, tmp_path: Path) -> None:
+    async with sending(office, Provider()) as mail:
+        visitors = [f"visitor{number}@unit.example" for number in range(8)]
+        mail.box.refusals = dict.fromkeys(visitors, "550 Sender frequency limited")
+        assert await mail.ask_for_code(tmp_path, *visitors, RECIPIENT) == [503] * 8 + [200]
+        await office.app.as_("sign-in", Role.OPERATOR).ask(
+            "POST", "/v1/mailbox/reports", {"fault": "limit"}, expect=204
+        )
+        assert await office.scalar("SELECT next_probe_at IS NULL FROM mailbox_faults")
+        await mail.circular_to(3)
+        await mail.have_arrived(4)
+
+
+@pytest.mark.parametrize("encoding", ["gbk", "utf-8"])
+@pytest.mark.parametrize(
+    ("where", "reply", "status", "fault"),
+    [
+        ("DATA", "250 邮件已进入队列", 250, None),
+        (RECIPIENT, "550 用户不存在", 550, None),
+        (SENDER, "553 发件人不被允许", 553, MailboxFault.SENDER),
+        ("greeting", "421 连接过于频繁", 421, MailboxFault.AWAY),
+    ],
+    ids=["delivered", "recipient", "sender", "greeting"],
+)
+async def test_replies_in_chinese_are_read(encoding, where, reply, status, fault) -> None:
+    provider = Provider(encoding=encoding, greeting=reply if where == "greeting" else None)
+    async with mailbox(protocol=provider) as box:
+        box.refusals[where] = reply
+        mailer = Mailer(MailPool(box.url))
+        answer = await mailer.send(SENDER, RECIPIENT, EMAIL)
+        mailer.close()
+    assert (answer.status, answer.body.decode(), answer.mailbox_fault) == (status, reply[4:], fault)
+
+
+def test_a_bounce_in_gbk_is_read() -> None:
+    report = (
+        "Content-Type: message/delivery-status\n\nReporting-MTA: dns; mail.test\n\n"
+        f"Final-Recipient: rfc822; {RECIPIENT}\nAction: failed\nStatus: 5.0.0\n"
+        "Diagnostic-Code: smtp;\n 550 用户不存在\n"
+    )
+    (returned,) = returned_by(report.encode("gbk"))
+    assert returned.words == "5.0.0 smtp; 550 用户不存在"
