@@ -46,7 +46,7 @@ from tests.support.world import (
 MOST_SECONDS, MOST_MEGABYTES = 0.5, 100
 PAUSE = 0.005
 FILE_BYTES = size(20 * 1024 * 1024, 200_000)
-ROWS = size(3_000, 20)
+ROWS = size(3_000, 300)  # with fewer, the workbook compresses like a zip bomb
 EVERY = size(1, 10)
 """A brief run takes only every tenth route."""
 XLSX = {"Content-Type": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"}
