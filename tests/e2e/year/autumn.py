@@ -5,6 +5,7 @@ from playwright.async_api import expect
 from tests.e2e.year.member_list import UNITS
 from tests.e2e.year.people import LIN, SENDER, WANG, People
 from tests.e2e.year.winter import MEETING
+from tests.support.eventually import eventually
 
 MINUTES, AMENDMENT = "理事会会议纪要", "修改第一条"
 
@@ -46,7 +47,13 @@ async def september_the_mailbox_refuses_for_a_day(they: People) -> None:
     await they.do("发出")
     await they.become("public")
     await they.click(they.in_header("登录"))
-    await expect(they.page.get_by_role("status")).to_contain_text("请联系协会：0571-88001234")
+
+    async def shows_telephone() -> bool:
+        await they.page.reload()
+        return "请联系协会：0571-88001234" in await they.page.get_by_role("status").inner_text()
+
+    # Sign-in caches the association for a minute, and the months since January can take less.
+    await eventually(shows_telephone, within=70)
     await they.page.go_back()
 
     they.mails.refusals.clear()
