@@ -154,7 +154,7 @@ def _fetch(file: Path | None, copy: Path) -> str:
     name = _chosen({name: sizes[name] for name in sorted(sizes) if backups.NAME.fullmatch(name)})
     if place and name.endswith(".age"):
         place.get(name, copy)
-        if not _is_encrypted(copy):  # whoever can write there could choose the officers
+        if not _is_encrypted(copy):  # anyone with write access could choose the officers
             raise Stop(
                 f"{name} 没有加密：文件已损坏，或者被人替换。请选择另一份备份，并更改 SFTP 账号的密码。",
                 f"{name} is not encrypted, so it is damaged or was replaced. Choose another backup, and change the SFTP password.",

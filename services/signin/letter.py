@@ -66,7 +66,7 @@ class Letters:
             await self._pool.send(parseaddr(self._sender)[1], address, email, is_urgent=True)
         except PoolBusy:
             raise
-        except Exception as error:
+        except Exception as error:  # only recorded, then raised again
             if is_before_recipient(error):
                 self._failures.append((time.monotonic(), error))
             raise

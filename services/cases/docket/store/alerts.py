@@ -44,7 +44,7 @@ CONFLICTS: ColumnElement[Any] = literal_column(
 """SQL: those of one matter, or null."""
 
 _BY_MANDATE = text(
-    f"SELECT DISTINCT matter_id, holder FROM ({_CONFLICTS}) AS conflict WHERE representative_id = ANY (:ids)"  # noqa: S608
+    f"SELECT DISTINCT matter_id, holder FROM ({_CONFLICTS}) AS conflict WHERE representative_id = ANY (:ids)"  # noqa: S608 - a constant
 )
 
 
@@ -54,7 +54,7 @@ async def conflicts_by(reading: Reading, representative_ids: Sequence[str]) -> S
 
 
 _IN_MEDIATIONS = text(
-    f"SELECT count(DISTINCT matter_id) FROM ({_CONFLICTS}) AS conflict WHERE holder = :holder AND capacity = 'mediator'"  # noqa: S608
+    f"SELECT count(DISTINCT matter_id) FROM ({_CONFLICTS}) AS conflict WHERE holder = :holder AND capacity = 'mediator'"  # noqa: S608 - a constant
 )
 
 

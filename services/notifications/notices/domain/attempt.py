@@ -175,7 +175,7 @@ def pause_after(
 def hold_asked_by(answer: Answer, now: datetime) -> timedelta:
     """How long the receiver asks for no requests by ``Retry-After``: up to one day, or zero.
 
-    After a fault of our own mailbox, the address goes to the end of the queue, so that the next probe is for another one.
+    After a failure of our own mailbox, the address goes to the end of the queue, so that the next probe is for another one.
     """
     if answer.mailbox_fault:
         return _SECONDS
