@@ -169,7 +169,7 @@ async def test_the_secretary_reminds_by_hand_at_most_once_a_day(office: Office) 
     (listed,) = await office.secretary.pages("/v1/circulars")
     assert "reminder" not in reminded["allowed_actions"] + listed["allowed_actions"]
     (body,) = await office.scalar(
-        "SELECT array_agg(body) FROM outgoing_events WHERE type = :type", type=DUE
+        "SELECT array_agg(body ORDER BY position) FROM outgoing_events WHERE type = :type", type=DUE
     )
     event = AcknowledgementDue.model_validate(json.loads(body)["data"])
     assert [member.member_id for member in event.members] == [silent]

@@ -148,7 +148,7 @@ async def test_registrars_hear_that_a_letter_came_back(
 async def unreached(office: Office) -> list[str]:
     """The applications whose applicants no letter reaches, as the registrars heard."""
     found = await office.scalar(
-        "SELECT json_agg(aggregate_id) FROM outgoing_events WHERE type = :type",
+        "SELECT json_agg(aggregate_id ORDER BY position) FROM outgoing_events WHERE type = :type",
         type=ApplicantUnreachable.type,
     )
     return list(found or [])

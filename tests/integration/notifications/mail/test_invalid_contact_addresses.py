@@ -27,7 +27,7 @@ NOT_FOUND = "550 Mailbox not found or access denied"
 """What qq.com says."""
 
 DEAD, ALIVE = "dead@provider.example", "alive@provider.example"
-TOLD = "SELECT json_agg(CAST(body AS json) -> 'data') FROM outgoing_events WHERE type = :type"
+TOLD = "SELECT json_agg(CAST(body AS json) -> 'data' ORDER BY position) FROM outgoing_events WHERE type = :type"
 TIME_PASSES = (
     "UPDATE missing_contacts SET since = since - :span, latest_at = latest_at - :span, told_at = told_at - :span",
     "UPDATE webhook_attempts SET started_at = started_at - :span",
