@@ -107,7 +107,8 @@ async def test_deadline_that_another_process_moves_to_an_earlier_instant_is_met(
 
 async def test_deadline_is_met_after_the_test_clock_was_advanced(items: Items) -> None:
     await items.save(YEAR + 2 * SOON)
-    clock = TestClock([Timed(replace(cases(suite=SUITE), timers=()), items.answering)])
+    without_timers = replace(cases(suite=SUITE), timers=(), pending_event=None)
+    clock = TestClock([Timed(without_timers, items.answering)])
     await clock.advance_to(await clock.now() + YEAR)
     assert await items.is_done()
 
