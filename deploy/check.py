@@ -15,7 +15,8 @@ from deploy.keys import WEBHOOK_KEYS, webhook_secrets_without_key
 from services.notifications.sealing import Keyring
 from services.notifications.settings import NotificationsSettings
 from services.signin.signer import JWKS_PATH
-from shared.db.work import Database, Reading
+from shared.db.database import Database
+from shared.db.transaction import Reading
 from shared.http.jwks import fetch_key_set, read_keys
 from shared.http.server.health import is_migrated
 from shared.http.server.metrics import Metrics

@@ -14,8 +14,8 @@ from datetime import UTC, datetime
 
 from sqlalchemy import func, select, text
 
+from shared.db.database import Database
 from shared.db.wakeups import NOTIFY, Topic
-from shared.db.work import Database
 from shared.service import Service
 
 SETTLE_SECONDS = 120

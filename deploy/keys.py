@@ -9,7 +9,7 @@ import sqlalchemy as sa
 from services.cases.settings import CasesSettings
 from services.notifications.sealing import Keyring
 from services.notifications.settings import NotificationsSettings
-from shared.db.work import Reading
+from shared.db.transaction import Reading
 from shared.service import Service
 
 WEBHOOK_KEYS = "NOTIFICATIONS_WEBHOOK_KEYS"

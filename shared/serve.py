@@ -16,7 +16,7 @@ from starlette.types import ASGIApp
 from uvicorn.supervisors import Multiprocess
 
 from shared import logs
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.http.docs.site import docs_routes
 from shared.http.server.framing import Framing
 from shared.http.server.metrics import count_together

@@ -8,8 +8,9 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import partial
 
+from shared.db.database import Database
+from shared.db.transaction import Work
 from shared.db.wakeups import Topic
-from shared.db.work import Database, Work
 
 TICK_SECONDS = 1.0
 LONG_AGO = datetime(1970, 1, 1, tzinfo=UTC)

@@ -11,7 +11,7 @@ from collections.abc import Callable, Coroutine
 from contextvars import ContextVar
 from dataclasses import dataclass
 
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.logs import get_logger
 
 log = get_logger(__name__)

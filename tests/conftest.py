@@ -6,7 +6,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 import pytest
 
 from shared import logs
-from shared.db.work import Database
+from shared.db.database import Database
 from tests.support.broker import RabbitNode
 from tests.support.postgres import ZONE, TestPostgres
 

@@ -24,7 +24,7 @@ from deploy.backups.backup_file import REVISIONS, BackupFile
 from deploy.docker.databases import make_databases, migrate
 from deploy.keys import WEBHOOK_KEYS, checks_of, not_set, others_than, refuse_other_webhook_keys
 from shared.db.acts import BACKUPS, record_act
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.kernel.actor import Actor, Role, Subject
 from shared.serve import IS_ADVANCED
 from shared.service import Service

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from deploy.backups.deletion_list import Deletion
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.kernel.personal import ListedDeletion
 from shared.service import Service
 

@@ -5,7 +5,7 @@ from datetime import timedelta
 
 from deploy.clock import TestClock, Timed
 from deploy.declared import services
-from shared.db.work import Database
+from shared.db.database import Database
 
 
 async def advance_deployed(days: int) -> str:

@@ -13,7 +13,7 @@ from sqlalchemy import text
 from sqlalchemy.ext.asyncio import AsyncConnection
 
 from deploy.clock import SET_ADVANCE
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.service import Service
 
 NOTE_SECONDS = 15

@@ -3,7 +3,7 @@
 import asyncio
 
 from services.membership.officers.usecases import follow_settings
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.settings import SuiteSettings, officers_in
 from shared.workers import Worker
 

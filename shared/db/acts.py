@@ -5,7 +5,8 @@ from typing import Any
 from sqlalchemy import ARRAY, Column, Index, String, Table, Text, bindparam, func, select
 
 from shared.db.base import IdText, Instant, SubjectText, new_metadata
-from shared.db.work import Work
+from shared.db.pagination import paginated
+from shared.db.transaction import Work
 from shared.kernel.actor import Actor
 from shared.kernel.ids import new_id
 
@@ -31,10 +32,14 @@ BACKUPS = "/backups"
 """The resource of the acts that ``gongyue backup`` enters."""
 
 _resource: Any = bindparam("resource")
-ACTS = select(acts).where(func.starts_with(acts.c.resource, _resource)).order_by(acts.c.id.desc())
+ACTS = paginated(
+    select(acts).where(func.starts_with(acts.c.resource, _resource)), acts.c.id, descending=True
+)
 """The acts on the resources whose paths begin with ``resource``. Latest first."""
 
-OF_UNIT = select(acts).where(acts.c.member_id == bindparam("member_id")).order_by(acts.c.id.desc())
+OF_UNIT = paginated(
+    select(acts).where(acts.c.member_id == bindparam("member_id")), acts.c.id, descending=True
+)
 """The acts of those who acted for the unit ``member_id``. Latest first."""
 
 

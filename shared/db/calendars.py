@@ -7,7 +7,7 @@ from sqlalchemy import Column, Index, String, Table, bindparam, delete, select
 
 from shared.db.base import IdText, Instant, SubjectText, new_metadata
 from shared.db.officers import officers
-from shared.db.work import Reading, Work
+from shared.db.transaction import Reading, Work
 from shared.kernel.actor import Actor
 
 metadata = new_metadata()

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from shared.contracts.membership import ContactsAnnounced, DataDeleted
-from shared.db.work import Work
+from shared.db.transaction import Work
 
 
 async def empty_events(work: Work, deleted: DataDeleted) -> None:

@@ -26,7 +26,7 @@ from sqlalchemy import (
 )
 
 from shared.db.base import IdText, Instant
-from shared.db.work import Reading, Work
+from shared.db.transaction import Reading, Work
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 

@@ -18,8 +18,8 @@ from sqlalchemy import (
 
 from shared.db.roster import roster_mandates, roster_periods
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.statements import NOW, TODAY
-from shared.db.work import Reading
+from shared.db.sql_time import NOW, TODAY
+from shared.db.transaction import Reading
 from shared.kernel.actor import READS_ALL, Former, Grant, Scope, Subject
 from shared.kernel.terms import civil_day
 

@@ -7,7 +7,7 @@ from typing import Any
 
 from shared.contracts.base import Unit
 from shared.contracts.former_units import FormerUnitsListed
-from shared.db.work import Reading, Work
+from shared.db.transaction import Reading, Work
 from shared.kernel.actor import Subject
 from shared.kernel.personal import Finding, KeptBecause, PlaceKind
 

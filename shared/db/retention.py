@@ -1,6 +1,6 @@
 """Deletes old rows from the event tables."""
 
-from shared.db.work import Work
+from shared.db.transaction import Work
 
 
 async def delete_old_rows(work: Work) -> int:

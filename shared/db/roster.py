@@ -30,7 +30,7 @@ from sqlalchemy import (
 
 from shared.db.base import IdText, Instant, SubjectText, new_metadata
 from shared.db.searching import searched
-from shared.db.work import Reading, Work
+from shared.db.transaction import Reading, Work
 from shared.kernel.chain import EMPTY_HEAD
 
 metadata = new_metadata()

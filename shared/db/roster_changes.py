@@ -26,7 +26,7 @@ from shared.db.roster import (
     roster_particulars,
     roster_periods,
 )
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Subject
 from shared.kernel.chain import EMPTY_HEAD
 from shared.kernel.terms import civil_day, end_of, start_of

@@ -9,7 +9,7 @@ from sqlalchemy.sql.elements import TextClause
 from shared.contracts.membership import RegisterDigested
 from shared.db.roster import lock_roster
 from shared.db.roster_changes import start_over
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.logs import get_logger
 
 log = get_logger(__name__)

@@ -5,8 +5,8 @@ from typing import Annotated, Any
 
 from fastapi import Depends, Path, Request
 
+from shared.db.transaction import Reading, Work
 from shared.db.wakeups import Topic
-from shared.db.work import Reading, Work
 from shared.kernel.actor import Actor
 from shared.kernel.ids import ID_DIGITS, id_pattern
 

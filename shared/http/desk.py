@@ -4,7 +4,7 @@ from typing import Any, Protocol, Self, TypeVar
 
 from fastapi import Request, Response
 
-from shared.db.work import Reading, Work
+from shared.db.transaction import Reading, Work
 from shared.http.dependencies import CurrentActor, CurrentReading
 from shared.http.etags import set_version
 from shared.http.views import View

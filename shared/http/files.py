@@ -7,8 +7,8 @@ from urllib.parse import quote
 from sqlalchemy import Table
 from starlette.responses import StreamingResponse
 
+from shared.db.database import Database
 from shared.db.files import find_chunk
-from shared.db.work import Database
 
 BYTES = "application/octet-stream"
 FILE: dict[str, Any] = {

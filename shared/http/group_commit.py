@@ -12,7 +12,8 @@ from typing import Annotated, Any, TypeVar
 
 from fastapi import Depends, Request
 
-from shared.db.work import Database, Work
+from shared.db.database import Database
+from shared.db.transaction import Work
 from shared.http.access import Access, RepresentedNow
 from shared.http.problems import Unavailable, refusal_for
 from shared.kernel.actor import Former, Grant, Subject

@@ -10,8 +10,9 @@ import re
 from fastapi import Request, Response
 from sqlalchemy.exc import DBAPIError
 
+from shared.db.errors import LOCK_NOT_AVAILABLE, sqlstate_of
 from shared.db.event_tables import idempotency_keys
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.http.dependencies import CurrentActor, CurrentWork
 from shared.http.problems import KeyMalformed, KeyUsedDifferently, StillRunning
 
@@ -20,7 +21,6 @@ WAIT_MILLISECONDS = 2000
 KEPT_HEADERS = ("content-type", "content-language", "etag", "location", "cache-control")
 
 _WELL_FORMED = re.compile(r"^[\x21-\x7e]{1,255}$")
-_LOCK_NOT_AVAILABLE = "55P03"
 
 
 class AnsweredBefore(Exception):
@@ -66,7 +66,7 @@ async def claim_key(request: Request, work: CurrentWork, actor: CurrentActor) ->
             wait=str(WAIT_MILLISECONDS),
         )
     except DBAPIError as fault:
-        if getattr(fault.orig, "sqlstate", None) == _LOCK_NOT_AVAILABLE:
+        if sqlstate_of(fault) == LOCK_NOT_AVAILABLE:
             raise StillRunning from None
         raise
     if claimed.fingerprint != own["fingerprint"]:

@@ -14,7 +14,7 @@ from shared.db import pending
 from shared.db.acts import record_act
 from shared.db.pending import KeptRequest
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.work import Asked, Work
+from shared.db.transaction import Asked, Work
 from shared.http.bodies import BodyRule
 from shared.http.problems import problem
 from shared.http.views import SubjectOut, View, shown

@@ -5,16 +5,15 @@ import hashlib
 import hmac
 import json
 from collections.abc import Callable, Sequence
-from functools import cached_property, lru_cache
+from functools import lru_cache
 from typing import Annotated, Any, Generic, TypeVar
 
 from fastapi import Depends, Query, Request
 from pydantic import BaseModel, ConfigDict, Field
-from sqlalchemy import Row, Select, Text, UnaryExpression, bindparam, cast, tuple_
-from sqlalchemy.sql import operators
+from sqlalchemy import Row, Select
 
-from shared.db.statements import KEPT_STATEMENTS, order_of
-from shared.db.work import Reading
+from shared.db.pagination import Keyset
+from shared.db.transaction import CACHED_STATEMENTS, Reading
 from shared.http.dependencies import CurrentActor
 from shared.http.lists_as_sheets import wanted_table
 from shared.http.problems import CursorInvalid, TableTooLong
@@ -24,6 +23,8 @@ MOST_OF_A_TABLE = 100_000
 MAC_BYTES = 16
 
 T = TypeVar("T")
+
+_keyset_of = lru_cache(CACHED_STATEMENTS)(Keyset)
 
 
 class Page(BaseModel, Generic[T]):
@@ -61,79 +62,45 @@ class Pager:
     ) -> Page[T]:
         """Run ``statement`` for this page and convert each row with ``view``. Raises CursorInvalid.
 
-        The statement must be ordered by columns that are never null, all ascending or all descending; the last one must be
-        unique. It must be a module constant with bind parameters, because it is cached. ``values`` are its parameters. ``most``
-        limits the size of the page if rows are large. Raises TableTooLong if a spreadsheet would not have all items.
+        The statement must be ordered with ``paginated``. Build it once, with bind parameters, because it is cached. ``values``
+        are its parameters. ``most`` limits the size of the page if rows are large. Raises TableTooLong if a spreadsheet would
+        not have all items.
         """
-        order = _order_of(statement)
+        keyset = _keyset_of(statement)
         limit = min(self._limit, most)
         if self._is_whole:
             limit = MOST_OF_A_TABLE if most == MOST else most
         values["limit"] = limit + 1
-        selected = order.first_page
+        selected = keyset.first_page
         if self._cursor is not None:
-            selected = order.next_page
-            values |= zip(order.places, self._place(self._cursor), strict=True)
+            selected = keyset.next_page
+            values |= zip(keyset.parameters, self._position(self._cursor), strict=True)
         rows = await reading.rows(selected, **values)
         next_cursor = None
         if len(rows) > limit and self._is_whole:
             raise TableTooLong(most=limit)
         if len(rows) > limit:
             rows = rows[:limit]
-            next_cursor = self._signed(order.place_of(rows[-1]))
+            next_cursor = self._signed(keyset.position_of(rows[-1]))
         return Page(items=[view(row) for row in rows], next_cursor=next_cursor)
 
-    def _signed(self, place: Sequence[str]) -> str:
-        payload = json.dumps(place, ensure_ascii=False).encode()
+    def _signed(self, position: Sequence[str]) -> str:
+        payload = json.dumps(position, ensure_ascii=False).encode()
         return base64.urlsafe_b64encode(self._mac(payload) + payload).decode().rstrip("=")
 
-    def _place(self, cursor: str) -> list[str]:
+    def _position(self, cursor: str) -> list[str]:
         try:
             raw = base64.urlsafe_b64decode(cursor + "=" * (-len(cursor) % 4))
             mac, payload = raw[:MAC_BYTES], raw[MAC_BYTES:]
             if not hmac.compare_digest(mac, self._mac(payload)):
                 raise CursorInvalid
-            place: list[str] = json.loads(payload)
+            position: list[str] = json.loads(payload)
         except ValueError:
             raise CursorInvalid from None
-        return place
+        return position
 
     def _mac(self, payload: bytes) -> bytes:
         return hmac.digest(self._key, self._bound_to + b"\0" + payload, hashlib.sha256)[:MAC_BYTES]
-
-
-class _Order:
-    """The SQL for the pages of a statement. A position in the list is the order columns of a row, converted to text."""
-
-    def __init__(self, statement: Select[Any]) -> None:
-        clauses = order_of(statement)
-        self._columns = [c.element if isinstance(c, UnaryExpression) else c for c in clauses]
-        (self._descends,) = {getattr(c, "modifier", None) is operators.desc_op for c in clauses}
-        selected = list(statement.selected_columns)
-        unselected = [c for c in self._columns if not any(c is s for s in selected)]
-        shown = [*selected, *unselected]
-        self._positions = [next(i for i, s in enumerate(shown) if s is c) for c in self._columns]
-        self.places = [f"place_{number}" for number in range(len(clauses))]
-        self.first_page = statement.add_columns(*unselected).limit(bindparam("limit"))
-
-    @cached_property
-    def next_page(self) -> Select[Any]:
-        """The statement for the page after the position in the parameters ``places``."""
-        there = tuple_(
-            *(
-                cast(bindparam(name, type_=Text), column.type)
-                for name, column in zip(self.places, self._columns, strict=True)
-            )
-        )
-        here = tuple_(*self._columns)
-        return self.first_page.where(here < there if self._descends else here > there)
-
-    def place_of(self, row: Row[Any]) -> list[str]:
-        """The position of a row."""
-        return [str(row[position]) for position in self._positions]
-
-
-_order_of = lru_cache(KEPT_STATEMENTS)(_Order)
 
 
 async def _pager(

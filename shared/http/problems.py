@@ -18,6 +18,7 @@ from starlette.exceptions import HTTPException
 from starlette.responses import Response
 from starlette.routing import Route
 
+from shared.db.errors import sqlstate_of
 from shared.http.field_problems import message_of
 from shared.http.head import HeadMiddleware
 from shared.http.strict import UnreadableBody
@@ -264,8 +265,7 @@ def refusal_for(fault: BaseException) -> Refusal:
         return Unavailable()
     if isinstance(fault, DBAPIError) and fault.connection_invalidated:
         return Unavailable()
-    state = getattr(getattr(fault, "orig", fault), "sqlstate", None) or ""
-    if state[:2] in ("08", "40", "53", "55", "57"):
+    if sqlstate_of(fault)[:2] in ("08", "40", "53", "55", "57"):
         return Unavailable()
     return InternalFault()
 

@@ -10,9 +10,10 @@ from typing import Any, TypeAlias
 from sqlalchemy import text
 
 from shared.contracts.base import Event
+from shared.db.database import Database
 from shared.db.stored_times import due_at
+from shared.db.transaction import Work
 from shared.db.wakeups import Topic
-from shared.db.work import Database, Work
 from shared.kernel.errors import NotFound, Refusal
 from shared.logs import get_logger, origin
 from shared.messaging.unknown_events import understood_types

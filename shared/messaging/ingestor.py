@@ -14,9 +14,11 @@ from sqlalchemy import text
 from sqlalchemy.exc import DBAPIError
 
 from shared.contracts.base import MAX_ENVELOPE_BYTES, Envelope
+from shared.db.database import Database
+from shared.db.errors import driver_error, is_invalid_value
 from shared.db.event_tables import poison_messages
+from shared.db.transaction import Work
 from shared.db.wakeups import Topic
-from shared.db.work import Database, Work
 from shared.logs import get_logger
 from shared.messaging.handler import Aggregate, Handler, Incoming
 
@@ -71,9 +73,9 @@ class Ingestor:
             async with self._database.begin_untimed() as work:
                 self._note_duplicates(await take_in(work, bodies))
         except DBAPIError as fault:
-            if not _is_about_values(fault):
+            if not is_invalid_value(fault):
                 raise
-            await self._ingest_singly(bodies, type(fault.orig).__name__)
+            await self._ingest_singly(bodies, type(driver_error(fault)).__name__)
 
     async def ingest_in_doubt(self, body: bytes) -> None:
         """Store a message that was delivered before, or put it aside if it ended ``MOST_TRIES`` processes.
@@ -132,7 +134,7 @@ class Ingestor:
         except (_Poison, _NotNext):
             return False
         except DBAPIError as fault:
-            log.warning("events_not_handled_promptly", fault=type(fault.orig).__name__)
+            log.warning("events_not_handled_promptly", fault=type(driver_error(fault)).__name__)
             return False
         except Exception as fault:  # in the reaction to one of the events
             log.info("events_not_handled_promptly", fault=type(fault).__name__)
@@ -201,13 +203,6 @@ class _Poison(Exception):
 
 class _NotNext(Exception):
     """An event is a duplicate or not the next one of its aggregate, or another process has locked the aggregate."""
-
-
-def _is_about_values(fault: DBAPIError) -> bool:
-    """True if PostgreSQL or its driver can never store these values. Other faults, such as a lost connection, pass."""
-    return (
-        isinstance(fault.orig, ValueError) or str(getattr(fault.orig, "sqlstate", ""))[:2] == "22"
-    )
 
 
 def _decode(body: bytes) -> Incoming:

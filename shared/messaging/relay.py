@@ -5,9 +5,10 @@ from typing import Any
 
 from sqlalchemy import Row, text
 
+from shared.db.database import Database
 from shared.db.stored_times import due_at
+from shared.db.transaction import Work
 from shared.db.wakeups import CALM_SECONDS, Topic
-from shared.db.work import Database, Work
 from shared.messaging.bus import Bus, BusUnavailable, Message, PublishResult
 from shared.workers import part_failed
 

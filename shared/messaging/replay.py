@@ -11,8 +11,8 @@ from shared.db.roster import watermark
 from shared.db.roster_changes import ROSTER_EVENTS
 from shared.db.rulebooks import rulebooks
 from shared.db.stored_times import past
+from shared.db.transaction import Work
 from shared.db.wakeups import Topic
-from shared.db.work import Work
 from shared.kernel.ids import new_id
 from shared.logs import get_logger
 from shared.messaging.handler import Reactions, each

@@ -10,8 +10,8 @@ from pathlib import Path
 
 from shared.contracts.base import Event
 from shared.contracts.catalog import CATALOG
+from shared.db.database import Database
 from shared.db.wakeups import Topic
-from shared.db.work import Database
 from shared.logs import get_logger
 
 log = get_logger(__name__)

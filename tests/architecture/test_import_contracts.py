@@ -60,7 +60,7 @@ VIOLATIONS = [
     ("front-door", "deploy.clock", f"{MEMBERSHIP}.register.errors"),
     ("workbooks", f"{MEMBERSHIP}.imports.usecases.imports", "openpyxl"),
     ("mail", f"{NOTIFICATIONS}.mail.usecases.notice_mail", "aiosmtplib"),
-    ("production", "shared.db.work", "tests.support"),
+    ("production", "shared.db.database", "tests.support"),
 ]
 """A contract, a module, and an import in that module that breaks the contract."""
 

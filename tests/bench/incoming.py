@@ -10,9 +10,9 @@ from aio_pika.abc import AbstractIncomingMessage
 from sqlalchemy import select
 
 from shared.contracts.base import Envelope
+from shared.db.database import Database
 from shared.db.roster import members_at, watermark
 from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
-from shared.db.work import Database
 from shared.messaging.bus import Message, PublishResult
 from shared.messaging.handler import Reaction, Reactions
 from shared.messaging.rabbit import RabbitBus

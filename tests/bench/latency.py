@@ -12,7 +12,7 @@ import aio_pika
 from aio_pika.abc import AbstractIncomingMessage
 from sqlalchemy import text
 
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.kernel.ids import new_id
 from shared.messaging.rabbit import EVENTS_EXCHANGE, RabbitBus
 from tests.bench.goal import Count, Measured, Ratio, interleaved, p99, size

@@ -13,8 +13,9 @@ from sqlalchemy import text
 from shared import logs
 from shared.contracts.catalog import bindings_of
 from shared.contracts.membership import BulletinPublished
+from shared.db.database import Database
+from shared.db.transaction import Work
 from shared.db.wakeups import Topic
-from shared.db.work import Database, Work
 from shared.messaging.bus import Bus
 from shared.messaging.handler import Handler, Incoming, Reactions, each
 from shared.messaging.ingestor import Ingestor

@@ -10,7 +10,7 @@ from sqlalchemy import insert
 
 from shared.contracts.base import envelope
 from shared.contracts.membership import BulletinPublished
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.kernel.ids import new_id
 from shared.messaging.rabbit import EVENTS_EXCHANGE, RabbitBus
 from shared.messaging.relay import Relay

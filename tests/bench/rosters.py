@@ -5,8 +5,8 @@ from sqlalchemy import text
 
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
+from shared.db.database import Database
 from shared.db.roster_changes import enter_changes
-from shared.db.work import Database
 from shared.kernel.actor import Scope, Subject
 from shared.service import Service
 from tests.bench.servers import Servers

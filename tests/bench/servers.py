@@ -13,8 +13,9 @@ from aio_pika.abc import AbstractIncomingMessage
 
 from deploy.postgres.server import EmbeddedPostgres
 from shared.contracts.catalog import bindings_of
+from shared.db.database import Database
 from shared.db.migrations import upgrade
-from shared.db.work import Database, Reading
+from shared.db.transaction import Reading
 from shared.messaging.rabbit import EVENTS_EXCHANGE, queue_name
 from tests.bench.goal import Variant
 from tests.support.broker import RabbitNode

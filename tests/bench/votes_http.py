@@ -9,7 +9,7 @@ from pathlib import Path
 from sqlalchemy import text
 
 from services.amendments.service import amendments
-from shared.db.work import Database
+from shared.db.database import Database
 from tests.bench.apps import issuer, load, running_app
 from tests.bench.goal import REPETITIONS, Count, Measured, Ratio, interleaved, size
 from tests.bench.servers import Servers, opened

@@ -3,7 +3,7 @@
 import pytest
 
 from services.notifications.mail.usecases.letters import HOME, write_at_once
-from shared.db.work import Work
+from shared.db.transaction import Work
 from tests.support.deleting import Office
 from tests.support.eventually import eventually
 from tests.support.mailbox import mailbox

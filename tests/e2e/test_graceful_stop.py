@@ -12,7 +12,7 @@ from deploy.demo.caller import Caller
 from deploy.demo.member_list import invented_member_list
 from deploy.demo.story import Demo
 from deploy.demo.systems import MembersSystems
-from shared.db.work import Database
+from shared.db.database import Database
 from tests.support.broker import RabbitNode
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres

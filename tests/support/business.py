@@ -5,7 +5,7 @@ import random
 
 from sqlalchemy import text
 
-from shared.db.work import Database
+from shared.db.database import Database
 from tests.support.events import a_numbered_event
 from tests.support.history import Effect
 

@@ -6,7 +6,7 @@ from datetime import date
 from shared.contracts.amendments import RollRequested
 from shared.contracts.membership import BulletinPublished
 from shared.db.event_tables import incoming_aggregates, incoming_events, poison_messages
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.chain import EMPTY_HEAD
 from shared.kernel.ids import new_id
 

@@ -11,10 +11,11 @@ from sqlalchemy import text
 from deploy.demo.caller import Caller
 from shared.contracts.base import RegisterChange
 from shared.contracts.membership import Ending
+from shared.db.database import Database
 from shared.db.event_tables import test_clock
 from shared.db.migrations import upgrade
 from shared.db.roster_changes import enter_changes
-from shared.db.work import Database, Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Role, Scope, Subject
 from shared.service import Service
 from shared.settings import ServiceSettings, SuiteSettings

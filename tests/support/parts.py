@@ -5,7 +5,7 @@ from contextlib import asynccontextmanager
 from functools import partial
 
 from shared.contracts.base import Envelope
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.messaging.bus import Bus
 from shared.messaging.handler import Handler, Reactions
 from shared.messaging.ingestor import Ingestor

@@ -17,8 +17,8 @@ from sqlalchemy.ext.asyncio import create_async_engine
 from deploy.postgres.data_folder import remove_abandoned
 from deploy.postgres.server import EmbeddedPostgres
 from shared.db import acts, event_tables, roster, rulebooks, searching
+from shared.db.database import Database
 from shared.db.event_tables import PROCEDURE_NOW
-from shared.db.work import Database
 
 ZONE = ZoneInfo("Asia/Shanghai")
 SEARCHABLE = Path(searching.__file__).with_name("searchable.sql").read_text("utf-8")

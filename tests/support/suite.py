@@ -8,7 +8,7 @@ from fastapi import FastAPI
 
 from deploy.demo.caller import Caller
 from deploy.issuer import DevelopmentIssuer
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.kernel.actor import Role
 from shared.messaging.bus import Bus
 from shared.service import ALL_PARTS, Part, Service, create_app

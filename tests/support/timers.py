@@ -1,6 +1,6 @@
 """Runs the timers of a service when a test wants it."""
 
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.service import Service
 from shared.timers import seconds_until_due
 

@@ -30,8 +30,8 @@ from services.membership.settings import MembershipSettings
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from services.signin.signer import JWKS_PATH
+from shared.db.database import Database
 from shared.db.migrations import upgrade
-from shared.db.work import Database
 from shared.kernel.actor import Role
 from shared.serve import server
 from shared.service import Service

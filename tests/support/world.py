@@ -27,8 +27,8 @@ from services.membership.service import membership
 from services.membership.settings import MembershipSettings
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
+from shared.db.database import Database
 from shared.db.roster import watermark
-from shared.db.work import Database
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.messaging.memory import MemoryBus
 from shared.service import ALL_PARTS, Part, Service, create_app

@@ -4,7 +4,7 @@ from datetime import timedelta
 
 from sqlalchemy import text
 
-from shared.db.work import Database
+from shared.db.database import Database
 
 _INSTANTS = text(
     """

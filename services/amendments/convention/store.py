@@ -21,10 +21,11 @@ from services.amendments.convention.errors import ConventionNotImported, Version
 from services.amendments.convention.tables import interpretations, translations, versions
 from shared.contracts.amendments import ConventionDescribed, ConventionPromulgated
 from shared.db.base import ValueJson
+from shared.db.pagination import paginated
 from shared.db.rows import from_row, to_row
 from shared.db.rulebooks import find_rulebook, newest_rulebook
-from shared.db.statements import TODAY
-from shared.db.work import Reading, Work
+from shared.db.sql_time import TODAY
+from shared.db.transaction import Reading, Work
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook
@@ -38,9 +39,11 @@ _LATEST = (
 _IN_FORCE = _LATEST.where(
     versions.c.in_force_on <= func.coalesce(bindparam("on", type_=Date), TODAY)
 )
-ALL_TRANSLATIONS = select(translations).order_by(translations.c.number)
-ALL_VERSIONS = select(*(column for column in versions.c if column.name != "text")).order_by(
-    versions.c.number.desc()
+ALL_TRANSLATIONS = paginated(select(translations), translations.c.number)
+ALL_VERSIONS = paginated(
+    select(*(column for column in versions.c if column.name != "text")),
+    versions.c.number,
+    descending=True,
 )
 
 
@@ -260,7 +263,7 @@ _INTERPRETATIONS = select(interpretations, _STALE_SINCE)
 @cache
 def listed(*, of_provision: bool) -> Select[Any]:
     """A query for all interpretations, or for those of the parameter ``provision``. Newest first."""
-    statement = _INTERPRETATIONS.order_by(interpretations.c.number.desc())
+    statement = paginated(_INTERPRETATIONS, interpretations.c.number, descending=True)
     if of_provision:
         statement = statement.where(interpretations.c.provision_id == bindparam("provision"))
     return statement

@@ -11,7 +11,7 @@ from services.amendments.proposals.domain.entry import Meeting
 from services.amendments.proposals.domain.proposal import Proposal
 from services.amendments.proposals.usecases.entries import enter_change
 from services.amendments.proposals.usecases.proposals import check_first_day, submit_proposal
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Actor, subject_of
 from shared.kernel.ids import ID_DIGITS
 from shared.kernel.versions import Expected

@@ -8,7 +8,7 @@ from services.amendments.founding.domain.founding import Founding
 from services.amendments.founding.domain.lifecycle import FoundingAction, FoundingStatus
 from services.amendments.founding.tables import foundings
 from shared.db.rows import from_row, to_row
-from shared.db.work import Reading, Work
+from shared.db.transaction import Reading, Work
 from shared.kernel.actor import Actor, Role
 from shared.kernel.agenda import Due
 from shared.kernel.errors import NotFound

@@ -19,7 +19,7 @@ from services.amendments.founding.domain.founding_list import listed_units
 from services.amendments.founding.errors import AlreadyValid, TextChanged
 from shared.contracts import amendments as events
 from shared.contracts.amendments import SignatoryAddressed
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Issuer, Subject
 from shared.kernel.ids import new_id
 from shared.kernel.rulebook import Rulebook

@@ -36,9 +36,9 @@ from services.amendments.proposals.usecases import ballots, proposals, votes
 from services.amendments.proposals.usecases.promulgations import promulgate
 from services.amendments.proposals.usecases.records import record_head, record_pieces
 from services.amendments.proposals.usecases.votes import Cast
+from shared.db.database import Database
 from shared.db.rows import from_row
 from shared.db.rulebooks import find_rulebook
-from shared.db.work import Database
 from shared.http.access import Access, MemberNotNamed, NoMandate, RepresentedNow, role
 from shared.http.bodies import LARGE_JSON
 from shared.http.dependencies import CurrentActor, id_path

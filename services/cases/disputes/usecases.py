@@ -35,7 +35,7 @@ from services.cases.officers.usecases import (
     step_in,
 )
 from services.cases.reports.errors import NotMembers
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Actor, member_of, subject_of
 
 

@@ -5,7 +5,7 @@ from services.cases.overview.usecases import enter_effect, hand_back, replace_by
 from shared.contracts.base import RegisterChange
 from shared.contracts.cases import RegisterChangeRefused
 from shared.contracts.membership import AccessionBasis, MemberAcceded, MemberEnded
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.errors import Refusal
 from shared.kernel.ids import new_id
 from shared.logs import get_logger

@@ -47,7 +47,7 @@ from services.cases.officers.store import (
 from shared.contracts.cases import ColleagueSteppedIn, OutsiderAwaited, WorkReturned
 from shared.contracts.membership import OfficerChanged
 from shared.db.officers import copy_of, keep_officer
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Actor, Role, Subject, subject_of
 from shared.kernel.addresses import is_mail_address
 from shared.kernel.errors import NotFound

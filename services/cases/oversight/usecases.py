@@ -7,7 +7,7 @@ from typing import Any
 from services.cases.oversight import store
 from services.cases.oversight.errors import NotPadded
 from services.cases.sealing import SealedReport, Sealer, is_padded, new_code, thread_of
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.errors import NotFound
 
 

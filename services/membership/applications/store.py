@@ -43,10 +43,11 @@ from services.membership.register.domain.period import AccessionBasis, Period
 from services.membership.register.store.rows import found
 from services.membership.register.tables import members
 from shared.db.files import Shelf, Upload
+from shared.db.pagination import paginated
 from shared.db.rows import from_row, to_row
 from shared.db.searching import has_all_words
-from shared.db.statements import NOW, TODAY
-from shared.db.work import Reading, Work
+from shared.db.sql_time import NOW, TODAY
+from shared.db.transaction import Reading, Work
 from shared.kernel.actor import Actor, Role, Subject, subject_of
 
 _other = applications.alias("other")
@@ -85,7 +86,9 @@ def applications_of(
     ``words`` of the names or of the identifier. Their values are parameters. Without ``party``, ``others`` has the ids
     of the other applications in progress for the same legal entity, and ``holders`` those of the units that had its identifier.
     """
-    statement = select(applications, NOW.label("now")).order_by(applications.c.id.desc())
+    statement = paginated(
+        select(applications, NOW.label("now")), applications.c.id, descending=True
+    )
     if not party:
         statement = statement.add_columns(_OTHERS.label("others"), _FORMER_HOLDERS.label("holders"))
     if q:

@@ -43,7 +43,7 @@ from services.membership.register.usecases import (
     tell_second,
 )
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Actor, Role, Subject
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id

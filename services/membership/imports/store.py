@@ -13,24 +13,24 @@ from services.membership.imports.domain.member_list import ListEntry
 from services.membership.imports.tables import import_rows, imports
 from services.membership.mandates.store import IMPORTS_WITHOUT_FILE
 from services.membership.register.tables import members, register_changes
+from shared.db.database import Database
+from shared.db.pagination import paginated
 from shared.db.rows import to_row
-from shared.db.work import Database, Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Subject
 from shared.kernel.ids import new_id
 
-_ID: Any = bindparam("id")
-
-IMPORT_ROWS = (
+IMPORT_ROWS = paginated(
     select(import_rows)
     .join(imports, imports.c.id == import_rows.c.import_id)
-    .where(import_rows.c.import_id == bindparam("id"), imports.c.finished_at.is_not(None))
-    .order_by(import_rows.c.line)
+    .where(import_rows.c.import_id == bindparam("id"), imports.c.finished_at.is_not(None)),
+    import_rows.c.line,
 )
 REFUSED_ROWS = IMPORT_ROWS.where(func.cardinality(import_rows.c.problems) > 0)
-ALL = IMPORTS_WITHOUT_FILE.order_by(imports.c.id.desc())
+ALL = paginated(IMPORTS_WITHOUT_FILE, imports.c.id, descending=True)
 """All imports without their files, latest first."""
 
-_OF_IMPORT = import_rows.c.import_id == _ID
+_OF_IMPORT = import_rows.c.import_id == bindparam("id")
 _ROWS = select(import_rows).where(_OF_IMPORT).order_by(import_rows.c.line)
 
 
@@ -104,7 +104,7 @@ async def first_unfinished_at(work: Work) -> datetime | None:
 
 _BEGIN = (
     update(imports)
-    .where(imports.c.id == _ID, imports.c.status.in_(["queued", "checking"]))
+    .where(imports.c.id == bindparam("import_id"), imports.c.status.in_(["queued", "checking"]))
     .values(status="checking", attempts=imports.c.attempts + 1)
     .returning(imports)
 )
@@ -135,7 +135,7 @@ async def next_unfinished(database: Database) -> AsyncIterator[Row[Any] | None]:
                     """,
                     id=waiting.id,
                 )
-                yield await reading.row(_BEGIN, id=waiting.id)
+                yield await reading.row(_BEGIN, import_id=waiting.id)
             finally:
                 await reading.rows(
                     "SELECT pg_advisory_unlock(hashtextextended(:id, 0))", id=waiting.id
@@ -254,7 +254,7 @@ async def overtaken_rows(work: Work, import_id: str, since: int) -> Sequence[Row
 
 _LAYOUT = (
     update(imports)
-    .where(imports.c.id == _ID)
+    .where(imports.c.id == bindparam("import_id"))
     .values(
         left_out=bindparam("left_out"), columns=bindparam("columns", type_=imports.c.columns.type)
     )
@@ -265,7 +265,7 @@ async def save_layout(
     work: Work, import_id: str, left_out: Sequence[str], columns: Mapping[str, str]
 ) -> None:
     """Save what is not read in the file, and the names of the columns that are."""
-    await work.run(_LAYOUT, id=import_id, left_out=list(left_out), columns=dict(columns))
+    await work.run(_LAYOUT, import_id=import_id, left_out=list(left_out), columns=dict(columns))
 
 
 async def finish_import(

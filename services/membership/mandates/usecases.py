@@ -46,7 +46,7 @@ from shared.contracts.membership import (
     MemberClaimCodeIssued,
 )
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Actor, Scope, Subject, subject_of
 from shared.kernel.ids import new_id
 from shared.kernel.versions import Expected

@@ -5,11 +5,12 @@ from typing import Any
 from sqlalchemy import select
 
 from shared.db.officers import officers
+from shared.db.pagination import paginated
 from shared.db.rows import from_row, to_row
-from shared.db.work import Reading, Work
+from shared.db.transaction import Reading, Work
 from shared.kernel.officer import Officer
 
-ALL = select(officers).order_by(officers.c.id)
+ALL = paginated(select(officers), officers.c.id)
 
 
 def officer_in(row: Any) -> Officer:

@@ -13,7 +13,7 @@ from services.membership.officers.store import (
 )
 from shared.contracts.membership import CodeUse, OfficerChanged, OfficerCodeReported
 from shared.db.pending import ask_second
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Actor, Issuer, Role, Subject
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id

@@ -38,7 +38,7 @@ from shared.contracts.membership import DataDeleted, DeletionAnswered, DeletionR
 from shared.db.erasing import empty_events
 from shared.db.pending import ask_second
 from shared.db.rulebooks import rulebook_in_force, rulebooks_since
-from shared.db.work import Reading, Work
+from shared.db.transaction import Reading, Work
 from shared.kernel.actor import Actor, Issuer, Role, Subject, subject_of
 from shared.kernel.ids import new_id, short_id
 from shared.kernel.pending import Change, Question

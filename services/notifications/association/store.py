@@ -4,7 +4,7 @@ from dataclasses import asdict
 from datetime import datetime
 
 from services.notifications.association.tables import association
-from shared.db.work import Reading, Work
+from shared.db.transaction import Reading, Work
 from shared.kernel.association import Association
 from shared.kernel.errors import NotFound
 

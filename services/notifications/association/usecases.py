@@ -5,7 +5,7 @@ from hashlib import sha256
 
 from services.notifications.association import store
 from services.notifications.association.domain import check_seal
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.association import Association
 
 

@@ -45,7 +45,7 @@ from services.notifications.notices.store import muting, notices
 from services.notifications.notices.store.notices import reading_from
 from services.notifications.notices.store.searching import sought
 from services.notifications.notices.wording import OPEN_TYPES
-from shared.db.work import Reading
+from shared.db.transaction import Reading
 from shared.http.access import PUBLIC_ACCESS, Access, role
 from shared.http.bodies import LARGE_JSON, BodyRule, CurrentUpload
 from shared.http.dependencies import id_path

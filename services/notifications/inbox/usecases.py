@@ -5,7 +5,7 @@ from typing import Any
 from services.notifications.circulars.store import reach
 from services.notifications.notices.domain.notice import NoticeReading
 from services.notifications.notices.store import notices
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Actor, subject_of
 
 

@@ -37,7 +37,7 @@ from shared.db.erasing import empty_events
 from shared.db.pending import move_pending
 from shared.db.personal import announce_if_new, former_among
 from shared.db.rulebooks import keep_days, rulebook_in_force
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Issuer
 from shared.kernel.ids import ID_DIGITS, new_id
 

@@ -7,7 +7,7 @@ from services.notifications.petitions.domain import Petition, Step
 from services.notifications.petitions.errors import PetitionsUnknown
 from shared.contracts.notifications import PetitionAdvanced, PetitionCorrected, PetitionSubmitted
 from shared.db.pending import ask_second
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Actor, Role, member_of
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id

@@ -10,7 +10,7 @@ from pydantic import AwareDatetime, Field, StringConstraints
 
 from shared.db.calendars import end_calendar, open_calendar, owner_of
 from shared.db.mandates import Represented
-from shared.db.work import Reading
+from shared.db.transaction import Reading
 from shared.http.access import PUBLIC_ACCESS, Access
 from shared.http.dependencies import CurrentActor, CurrentReading, CurrentWork, PublicUrl
 from shared.http.route import WorkRoute

@@ -8,8 +8,9 @@ from fastapi import APIRouter, Depends, Query, Request
 from sqlalchemy import Row, bindparam, select
 
 from shared.db.event_tables import incoming_events, outgoing_events
+from shared.db.pagination import paginated
+from shared.db.transaction import Work
 from shared.db.wakeups import Topic
-from shared.db.work import Work
 from shared.http.access import role
 from shared.http.dependencies import CurrentActor, CurrentReading, CurrentWork, id_path
 from shared.http.paging import CurrentPager, Page
@@ -69,15 +70,13 @@ class OutgoingEventOut(View):
     recorded_at: datetime
 
 
-_INCOMING = (
-    select(incoming_events)
-    .where(incoming_events.c.status == bindparam("status"))
-    .order_by(incoming_events.c.event_id)
+_INCOMING = paginated(
+    select(incoming_events).where(incoming_events.c.status == bindparam("status")),
+    incoming_events.c.event_id,
 )
-_UNPUBLISHED = (
-    select(outgoing_events)
-    .where(outgoing_events.c.published_at.is_(None))
-    .order_by(outgoing_events.c.position)
+_UNPUBLISHED = paginated(
+    select(outgoing_events).where(outgoing_events.c.published_at.is_(None)),
+    outgoing_events.c.position,
 )
 
 

@@ -10,7 +10,7 @@ from fastapi import APIRouter, Depends, Query, Request, Response
 from shared.db import pending
 from shared.db.mandates import Represented
 from shared.db.rows import from_row
-from shared.db.work import Reading, Work
+from shared.db.transaction import Reading, Work
 from shared.http.access import Access, role
 from shared.http.dependencies import CurrentActor, CurrentReading, CurrentWork, id_path
 from shared.http.etags import IfMatch, set_version

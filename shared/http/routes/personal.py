@@ -7,7 +7,7 @@ from typing import Annotated, Literal
 from fastapi import APIRouter, Depends
 from pydantic import Field
 
-from shared.db.work import Reading
+from shared.db.transaction import Reading
 from shared.http.access import SIGNED_IN
 from shared.http.desk import Desk
 from shared.http.route import WorkRoute

@@ -10,7 +10,8 @@ from sqlalchemy import Row, bindparam, delete, select
 from sqlalchemy.exc import DBAPIError
 
 from shared.db.event_tables import poison_messages
-from shared.db.work import Work
+from shared.db.pagination import paginated
+from shared.db.transaction import Work
 from shared.http.access import role
 from shared.http.dependencies import CurrentActor, CurrentReading, CurrentWork
 from shared.http.paging import CurrentPager, Page
@@ -39,7 +40,9 @@ class PoisonMessageOut(View):
 
 
 _PUT_ASIDE = select(poison_messages).where(poison_messages.c.tries.is_(None))
-_LISTED = _PUT_ASIDE.order_by(poison_messages.c.received_at.desc(), poison_messages.c.sha256.desc())
+_LISTED = paginated(
+    _PUT_ASIDE, poison_messages.c.received_at, poison_messages.c.sha256, descending=True
+)
 _BY_ID = poison_messages.c.sha256 == bindparam("id")
 _ONE = _PUT_ASIDE.where(_BY_ID)
 _TAKE_OUT = (

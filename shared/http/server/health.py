@@ -9,7 +9,7 @@ from starlette.requests import Request
 from starlette.responses import JSONResponse, Response
 from starlette.routing import BaseRoute, Route
 
-from shared.db.work import Reading
+from shared.db.transaction import Reading
 from shared.http.server.metrics import process_exposition
 from shared.logs import get_logger
 

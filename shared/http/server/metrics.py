@@ -22,7 +22,7 @@ from prometheus_client.multiprocess import MultiProcessCollector
 from prometheus_client.registry import Collector
 from sqlalchemy import Executable
 
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.logs import get_logger
 
 log = get_logger(__name__)

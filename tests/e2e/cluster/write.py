@@ -13,7 +13,7 @@ import aio_pika
 from sqlalchemy import text
 
 from deploy.declared import services
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.messaging.bus import Message, PublishResult
 from shared.messaging.rabbit import EVENTS_EXCHANGE, RabbitBus, queue_name
 

@@ -15,7 +15,7 @@ from sqlalchemy import text
 from deploy.demo.caller import Caller, path_of
 from shared.contracts.base import RegisterChange
 from shared.contracts.membership import MemberAcceded, MemberEnded, RollCertified
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Role, Scope
 from shared.kernel.chain import roll_digest
 from shared.service import Service

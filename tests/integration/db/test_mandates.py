@@ -2,9 +2,9 @@
 
 from collections.abc import Awaitable, Callable
 
+from shared.db.database import Database
 from shared.db.mandates import represented_members
 from shared.db.roster_changes import enter_changes
-from shared.db.work import Database
 from shared.kernel.actor import Former, Scope, Subject
 from tests.support.register import MadeUpRegister
 

@@ -10,8 +10,8 @@ from sqlalchemy import text
 from sqlalchemy.engine import make_url
 from sqlalchemy.exc import DBAPIError
 
+from shared.db.database import Database
 from shared.db.wakeups import Topic
-from shared.db.work import Database
 from tests.support.eventually import eventually
 from tests.support.gateway import accepts
 from tests.support.ports import free_port

@@ -10,11 +10,11 @@ import pytest
 from sqlalchemy import Executable, FunctionElement
 
 from shared.db.migrations import upgrade
-from shared.db.statements import Prepared
 from shared.service import Service
 from tests.architecture.source_code import SERVICES, declared, module_name, sources
 from tests.architecture.sql_in_code import texts_in
 from tests.support.postgres import TestPostgres, connected
+from tests.support.statements import sql_of
 
 RELEASED = {"amendments": "0003", "cases": "0002", "membership": "0004", "notifications": "0005"}
 """The revisions of the first release. Earlier ones did not keep this rule."""
@@ -128,7 +128,7 @@ async def columns_returned(
     found = {}
     for name, statement in statements.items():
         try:
-            prepared = await db.prepare(Prepared(statement)._sql)
+            prepared = await db.prepare(sql_of(statement))
         except asyncpg.UndefinedTableError:
             continue
         found[name] = [column.name for column in prepared.get_attributes()]

@@ -3,8 +3,8 @@
 from collections.abc import Awaitable, Callable
 
 from shared.contracts.amendments import RulebookEntry, RulebookInForce, TermValue
+from shared.db.database import Database
 from shared.db.rulebooks import keep_rulebook, rulebook_in_force
-from shared.db.work import Database
 from shared.kernel.ids import new_id
 from shared.kernel.terms import Term
 

@@ -12,8 +12,9 @@ from sqlalchemy import text
 from deploy.clock import TestClock, Timed
 from services.cases.service import cases
 from shared import workers
+from shared.db.database import Database
+from shared.db.transaction import Work
 from shared.db.wakeups import Topic
-from shared.db.work import Database, Work
 from shared.timers import Timer, in_separate_transactions, run_timer
 from tests.support.eventually import eventually
 from tests.support.keeping import keeping

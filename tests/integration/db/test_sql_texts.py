@@ -8,10 +8,10 @@ import pytest
 from sqlalchemy import text
 
 from shared.db.migrations import upgrade
-from shared.db.statements import Prepared
 from tests.architecture.source_code import SERVICES, declared
 from tests.architecture.sql_in_code import SqlText, texts_in
 from tests.support.postgres import TestPostgres, connected
+from tests.support.statements import sql_of
 
 SUPPLIED = {"now", "zone"}
 """``Reading`` adds these values to each call."""
@@ -25,7 +25,7 @@ async def faults_of(texts: Iterable[SqlText], name: str, postgres: TestPostgres)
     async with connected(url) as db:
         for sql in texts:
             try:
-                await db.prepare(Prepared(sql.clause)._sql)
+                await db.prepare(sql_of(sql.clause))
             except asyncpg.PostgresError as fault:
                 faults[sql.place] = str(fault)
             if missing := values_missing(sql):

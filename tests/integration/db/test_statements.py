@@ -1,4 +1,4 @@
-"""Prepared statements of the driver return the same values as SQLAlchemy."""
+"""Statements run through SQLAlchemy: column types, parameters and errors."""
 
 from collections.abc import Awaitable, Callable
 from datetime import UTC, date, datetime, timedelta
@@ -28,11 +28,11 @@ from sqlalchemy import (
     text,
 )
 from sqlalchemy.dialects.postgresql import JSONB
-from sqlalchemy.exc import DBAPIError
+from sqlalchemy.exc import IntegrityError, StatementError
 
 from shared.db.base import EnumText, IdText, Instant, SubjectText, new_metadata
-from shared.db.statements import NOW, TODAY
-from shared.db.work import Database
+from shared.db.database import Database
+from shared.db.sql_time import NOW, TODAY
 from shared.kernel.actor import Scope, Subject
 
 Floor = Callable[[], Awaitable[Database]]
@@ -58,7 +58,7 @@ VALUES: dict[str, tuple[Any, Any]] = {
 
 
 @pytest.mark.parametrize("name", VALUES)
-async def test_driver_and_sqlalchemy_return_the_same_value(floor: Floor, name: str) -> None:
+async def test_saved_value_is_read_back_unchanged(floor: Floor, name: str) -> None:
     kind, value = VALUES[name]
     table = Table(
         "samples",
@@ -74,9 +74,8 @@ async def test_driver_and_sqlalchemy_return_the_same_value(floor: Floor, name: s
         await work.save(table, {"key": 1, "value": value})
         await work.save(table, {"key": 2, "value": None})
     statement = select(table).order_by(table.c.key)
-    async with database.engine.connect() as db, database.read() as reading:
+    async with database.read() as reading:
         rows = await reading.rows(statement)
-        assert rows == (await db.execute(statement)).all()
         assert [row.value for row in rows] == [value, None]
         assert type(rows[0].value) is type(value)
         assert dict(rows[0]._mapping) == {"key": 1, "value": value}
@@ -99,9 +98,9 @@ async def test_statement_can_have_constants_and_parameters(floor: Floor) -> None
             assert [row.n for row in rows] == expected
 
 
-async def test_missing_parameter_raises_key_error(floor: Floor) -> None:
+async def test_missing_parameter_is_an_error(floor: Floor) -> None:
     async with (await floor()).read() as reading:
-        with pytest.raises(KeyError, match="id"):
+        with pytest.raises(StatementError, match="'id'"):
             await reading.value(text("SELECT CAST(:id AS text)"))
 
 
@@ -119,14 +118,14 @@ async def test_now_is_the_time_of_the_work_or_else_procedure_time(floor: Floor) 
         assert timedelta() <= row.now - work.now < timedelta(minutes=1)
 
 
-async def test_errors_of_the_database_do_not_repeat_the_values(floor: Floor) -> None:
+async def test_duplicate_key_raises_integrity_error_without_the_values(floor: Floor) -> None:
     """PostgreSQL adds the values of a row to some errors, and errors are logged."""
     database = await floor()
     table = Table("people", new_metadata(), Column("name", Text, primary_key=True))
     async with database.begin() as work:
         await work.run(text("CREATE TABLE people (name text PRIMARY KEY)"))
         await work.add(table, {"name": "张磊"})
-    with pytest.raises(DBAPIError) as raised:
+    with pytest.raises(IntegrityError) as raised:
         async with database.begin() as work:
             await work.add(table, {"name": "张磊"})
     logged = "".join(format_exception(raised.value))

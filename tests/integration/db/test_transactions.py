@@ -8,8 +8,8 @@ import pytest
 from sqlalchemy import bindparam, select, text
 from sqlalchemy.exc import DBAPIError
 
+from shared.db.database import Database
 from shared.db.event_tables import announcement_counts
-from shared.db.work import Database
 from shared.http.problems import Unavailable, refusal_for
 from shared.kernel.errors import NotFound
 
@@ -54,7 +54,7 @@ async def test_savepoint_undoes_only_its_own_changes(floor: Floor) -> None:
         assert [row.aggregate_id for row in await reading.rows(COUNTS)] == ["after", "before"]
 
 
-async def test_lock_of_a_prepared_statement_is_held_until_the_commit(floor: Floor) -> None:
+async def test_row_lock_is_held_until_the_commit(floor: Floor) -> None:
     database = await floor()
     async with database.begin() as work:
         await work.save(announcement_counts, {"aggregate_id": "one", "last": 1})
@@ -134,3 +134,17 @@ async def test_close_also_closes_connections_in_use(floor: Floor) -> None:
     assert connection.driver_connection is not None
     assert connection.driver_connection.is_closed()
     connection.invalidate()
+
+
+async def test_start_over_undoes_changes_and_the_rest_is_still_a_transaction(floor: Floor) -> None:
+    database = await floor()
+    async with database.read():  # the connection returns to the pool after autocommit
+        pass
+    async with database.begin() as work:
+        await work.add(announcement_counts, {"aggregate_id": "undone", "last": 1})
+        await work.start_over()
+        await work.add(announcement_counts, {"aggregate_id": "stored", "last": 1})
+        async with database.read() as reading:
+            assert await reading.rows(COUNTS) == []
+    async with database.read() as reading:
+        assert await reading.rows(COUNTS) == [("stored",)]

@@ -18,7 +18,8 @@ from services.membership.register.errors import AlreadyMember
 from services.notifications.sealing import Keyring
 from services.notifications.settings import NotificationsSettings
 from shared.contracts.base import Event, envelope
-from shared.db.work import Database, Work
+from shared.db.database import Database
+from shared.db.transaction import Work
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from shared.messaging.handler import each

@@ -7,7 +7,7 @@ from collections.abc import Awaitable, Callable
 import pytest
 from sqlalchemy import text
 
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.messaging import rabbit as rabbit_module
 from shared.messaging.rabbit import RabbitBus
 from shared.messaging.relay import Relay

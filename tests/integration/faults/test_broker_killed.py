@@ -8,7 +8,7 @@ import aio_pika
 import pytest
 from sqlalchemy import text
 
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.messaging.bus import BusUnavailable, Consumer, Message, PublishResult
 from shared.messaging.rabbit import RabbitBus, dead_letter_queue_name
 from tests.support.broker import RabbitNode

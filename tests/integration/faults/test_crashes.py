@@ -6,7 +6,7 @@ from collections.abc import Awaitable, Callable
 import pytest
 from sqlalchemy import text
 
-from shared.db.work import Database
+from shared.db.database import Database
 from tests.support.broker import RabbitNode
 from tests.support.business import effects, prepare, transact
 from tests.support.eventually import eventually

@@ -14,8 +14,8 @@ from sqlalchemy import select, text
 from deploy.postgres.server import EmbeddedPostgres
 from shared import workers
 from shared.contracts.base import envelope
+from shared.db.database import Database
 from shared.db.event_tables import poison_messages
-from shared.db.work import Database
 from shared.messaging import ingestor as ingestor_module
 from shared.messaging import rabbit as rabbit_module
 from shared.messaging.bus import Message, PublishResult

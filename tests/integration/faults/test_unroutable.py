@@ -9,8 +9,9 @@ from sqlalchemy import select, text
 
 from shared.contracts.membership import BulletinPublished
 from shared.contracts.notifications import NotificationsReplayRequested
+from shared.db.database import Database
 from shared.db.event_tables import outgoing_events
-from shared.db.work import Database, Work
+from shared.db.transaction import Work
 from shared.http.server.metrics import Metrics
 from shared.messaging import relay as relaying
 from shared.messaging.handler import Reactions, each

@@ -2,17 +2,17 @@
 
 import ast
 import asyncio
-from collections.abc import AsyncIterator, Awaitable, Iterator
+from collections.abc import AsyncIterator, Iterator
 from contextlib import suppress
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 import pytest
 import pytest_asyncio
 from sqlalchemy import text
 from sqlalchemy.exc import DBAPIError
+from sqlalchemy.ext.asyncio import AsyncConnection
 
-from shared.db.statements import translated
 from shared.http.problems import MEDIA_TYPE
 from shared.service import Part
 from tests.support.postgres import TestPostgres
@@ -129,13 +129,15 @@ async def test_response_that_ignores_a_failed_commit_is_detected(
 ) -> None:
     """Checks that the tests detect code that ignores a failed commit."""
 
-    async def careless(driver: Any, answer: Awaitable[Any]) -> None:
+    commit = AsyncConnection.commit
+
+    async def careless(connection: AsyncConnection) -> None:
         with suppress(DBAPIError):
-            await translated(driver, answer)
+            await commit(connection)
 
     before = await still.content("notifications")
     await still.fail_commits("notifications", "P0001")
-    monkeypatch.setattr("shared.db.work.translated", careless)
+    monkeypatch.setattr(AsyncConnection, "commit", careless)
     (operation,) = (o for o in ONE_OF_EACH if o[0] == "notifications")
     answer = await still.world.send(still.requests[operation])
     assert answer.is_success

@@ -14,7 +14,7 @@ from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTrace
 from sqlalchemy import text
 
 from shared import tracing
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.http.server.metrics import Metrics
 from tests.architecture.source_code import ROOT
 from tests.integration.deploy.gateway.test_hub import running_hub

@@ -16,11 +16,11 @@ from shared.contracts.amendments import (
 from shared.contracts.base import Envelope
 from shared.contracts.membership import MemberAcceded
 from shared.contracts.notifications import NotificationsReplayRequested
+from shared.db.database import Database
 from shared.db.mandates import represented
 from shared.db.retention import delete_old_rows
 from shared.db.roster import watermark
 from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
-from shared.db.work import Database
 from shared.kernel.actor import Scope, Subject
 from shared.kernel.ids import new_id
 from shared.kernel.ratio import Ratio

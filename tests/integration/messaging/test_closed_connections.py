@@ -5,7 +5,7 @@ from collections.abc import Awaitable, Callable
 from sqlalchemy import text
 from sqlalchemy.exc import DBAPIError
 
-from shared.db.work import Database
+from shared.db.database import Database
 from tests.support.eventually import eventually
 
 END_OTHERS = text(

@@ -12,14 +12,15 @@ from deploy.clock import TestClock, Timed
 from services.notifications.service import notifications
 from shared.contracts.base import Envelope, envelope
 from shared.contracts.membership import BulletinPublished
+from shared.db.database import Database
 from shared.db.event_tables import (
     incoming_aggregates,
     incoming_events,
     outgoing_events,
     poison_messages,
 )
+from shared.db.transaction import Work
 from shared.db.wakeups import Topic
-from shared.db.work import Database, Work
 from shared.kernel.errors import Conflict
 from shared.kernel.ids import new_id
 from shared.messaging import handler, ingestor

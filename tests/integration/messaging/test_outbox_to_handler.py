@@ -10,8 +10,9 @@ from sqlalchemy import select, text
 
 from shared.contracts.amendments import RollRequested
 from shared.contracts.notifications import NotificationsReplayRequested
+from shared.db.database import Database
 from shared.db.event_tables import incoming_aggregates, incoming_events, outgoing_events
-from shared.db.work import Database, Work
+from shared.db.transaction import Work
 from shared.kernel.errors import Conflict, NotFound
 from shared.messaging.handler import RETRY_SECONDS, Handler, Reactions, each
 from shared.messaging.ingestor import Ingestor

@@ -15,7 +15,7 @@ from shared import logs
 from shared.contracts.amendments import RollRequested
 from shared.contracts.base import envelope
 from shared.db.event_tables import incoming_events
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Role
 from shared.kernel.errors import Conflict
 from shared.kernel.ids import new_id

@@ -14,11 +14,12 @@ from services.membership.settings import MembershipSettings
 from shared.contracts.amendments import RollRequested
 from shared.contracts.base import Envelope, Event, RegisterChange, envelope
 from shared.contracts.membership import BulletinPublished, MemberEndingNotified
+from shared.db.database import Database
 from shared.db.event_tables import incoming_events
 from shared.db.retention import delete_old_rows
 from shared.db.roster import watermark
 from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
-from shared.db.work import Database, Work
+from shared.db.transaction import Work
 from shared.kernel.ids import new_id
 from shared.messaging.handler import Handler, Reaction, Reactions, each
 from shared.messaging.ingestor import PROMPT, Ingestor

@@ -11,8 +11,8 @@ import pytest
 from sqlalchemy import text
 
 from shared.db import wakeups
+from shared.db.database import Database
 from shared.db.wakeups import Alarm, Topic
-from shared.db.work import Database
 from tests.support.keeping import keeping
 from tests.support.postgres import ZONE, TestPostgres, read_value
 

@@ -10,8 +10,8 @@ import pytest
 from sqlalchemy import text
 
 from shared import workers
+from shared.db.database import Database
 from shared.db.wakeups import Topic
-from shared.db.work import Database
 from shared.messaging import unknown_events
 from shared.messaging.bus import Message, PublishResult
 from shared.messaging.memory import MemoryBus

@@ -13,6 +13,7 @@ from sqlalchemy import select, text
 
 from shared.contracts.base import RegisterChange
 from shared.contracts.membership import Ending
+from shared.db.database import Database
 from shared.db.roster import (
     Watermark,
     metadata,
@@ -23,7 +24,6 @@ from shared.db.roster import (
     watermark,
 )
 from shared.db.roster_changes import enter_changes
-from shared.db.work import Database
 from shared.kernel.actor import Scope, Subject
 from shared.kernel.chain import EMPTY_HEAD
 from shared.kernel.ids import new_id

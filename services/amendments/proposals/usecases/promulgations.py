@@ -27,7 +27,7 @@ from shared.contracts.amendments import (
     ProposalPromulgationOverdue,
 )
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Actor, subject_of
 from shared.kernel.terms import civil_day
 from shared.kernel.versions import Expected

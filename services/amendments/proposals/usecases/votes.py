@@ -9,7 +9,7 @@ from services.amendments.proposals.domain.vote import SALT_BYTES, Choice, Link, 
 from services.amendments.proposals.errors import NotOnTheRoll, OfficerVotes, RosterNotReady
 from services.amendments.proposals.store import votes
 from services.amendments.proposals.store.votes import LockedBallot, Voter
-from shared.db.work import Reading, Work
+from shared.db.transaction import Reading, Work
 from shared.kernel.actor import Actor, Subject, member_of, subject_of
 from shared.kernel.errors import NotFound, Refusal
 

@@ -7,7 +7,7 @@ from sqlalchemy import ColumnElement, literal_column, text
 
 from services.cases.docket.domain.lifecycle import ENDED, HANDLERS, OVER, PROCEDURES, WAITING
 from services.cases.docket.store.outsiders import listed
-from shared.db.work import Reading, Work
+from shared.db.transaction import Reading, Work
 
 
 async def is_hidden_from_an_officer(work: Work, matter_ids: Sequence[str]) -> bool:

@@ -1,7 +1,7 @@
 """Queries on the people who reported by letter or telephone."""
 
 from services.cases.docket.domain.reporters import Sender
-from shared.db.work import Work
+from shared.db.transaction import Work
 
 
 async def senders_in(work: Work, file_id: str, source_id: str | None) -> dict[str, Sender]:

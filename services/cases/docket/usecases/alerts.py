@@ -8,7 +8,7 @@ from services.cases.docket.store.alerts import is_hidden_from_an_officer
 from services.cases.docket.store.matters import get_matter
 from shared.contracts.cases import AlertStage, OfficerAddressed, OfficersAlerted
 from shared.db.officers import copy_of
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Actor, Role, Subject, subject_of
 from shared.kernel.addresses import is_mail_address
 from shared.kernel.errors import NotFound

@@ -49,7 +49,7 @@ from shared.contracts.cases import (
     ReporterAddressed,
 )
 from shared.db.rulebooks import find_rulebook, rulebook_in_force
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Actor, Subject
 from shared.kernel.chain import EMPTY_HEAD
 from shared.kernel.errors import NotFound

@@ -10,7 +10,7 @@ from services.cases.docket.domain.terms import latest_last_day, longest_extensio
 from services.cases.docket.errors import TooMuchTime
 from services.cases.docket.store.matters import lock_matter
 from services.cases.docket.usecases.docket import Content, act, rulebook_of
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Actor
 
 

@@ -10,7 +10,7 @@ from services.cases.docket.domain.succession import buyers_in
 from services.cases.docket.store.matters import reporters_in
 from services.cases.docket.store.roster import names_of
 from services.cases.docket.store.senders import reported_in_file_of, senders_in
-from shared.db.work import Work
+from shared.db.transaction import Work
 
 
 async def keep_secrets(

@@ -32,7 +32,7 @@ from services.cases.docket.usecases.docket import (
     rulebook_of,
     tell_units,
 )
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Actor
 from shared.kernel.errors import NotFound
 from shared.kernel.terms import civil_day

@@ -6,13 +6,14 @@ from sqlalchemy import bindparam, select
 
 from services.cases.optional.clearances.domain import Conduct
 from services.cases.optional.clearances.tables import clearances
-from shared.db.work import Reading, Work
+from shared.db.pagination import paginated
+from shared.db.transaction import Reading, Work
 from shared.kernel.errors import NotFound
 
-OF_UNIT = (
-    select(clearances)
-    .where(clearances.c.member_id == bindparam("member_id"))
-    .order_by(clearances.c.id.desc())
+OF_UNIT = paginated(
+    select(clearances).where(clearances.c.member_id == bindparam("member_id")),
+    clearances.c.id,
+    descending=True,
 )
 
 

@@ -10,7 +10,7 @@ from services.cases.docket.store.alerts import open_alerts
 from services.cases.docket.store.views import IS_TAKEN, IS_TAKEN_BY_CALLER, title_for
 from services.cases.docket.store.visibility import CallerTraits, caller, visible_to
 from services.cases.docket.tables import matters
-from shared.db.work import Reading
+from shared.db.transaction import Reading
 from shared.kernel.actor import Actor, Role
 from shared.kernel.agenda import Due
 from shared.kernel.rulebook import Basis

@@ -11,8 +11,8 @@ from services.cases.docket.domain.lifecycle import Capacity, procedure_of
 from services.cases.docket.store.visibility import CallerTraits, caller, visible_to
 from services.cases.docket.tables import docket_entries, documents, exhibits, matters
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.statements import NOW
-from shared.db.work import Reading
+from shared.db.sql_time import NOW
+from shared.db.transaction import Reading
 from shared.kernel.actor import Actor, Role
 from shared.kernel.agenda import Due
 

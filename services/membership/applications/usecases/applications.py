@@ -33,7 +33,7 @@ from services.membership.register.store import members
 from services.membership.register.usecases import lock_register
 from shared.db.files import Upload
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Actor, Issuer, Role, Subject, subject_of
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id

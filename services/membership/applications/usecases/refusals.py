@@ -8,7 +8,7 @@ from services.membership.register.store import members
 from shared.contracts.membership import RefusalCorrected
 from shared.db.pending import ask_second
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Role, Subject
 from shared.kernel.pending import Change, Question
 from shared.kernel.text import Text

@@ -5,7 +5,7 @@ from typing import Any
 
 from sqlalchemy import Row
 
-from shared.db.work import Reading
+from shared.db.transaction import Reading
 from shared.kernel.actor import Subject
 
 

@@ -36,7 +36,7 @@ from shared.db.files import Upload
 from shared.db.roster import watermark
 from shared.db.rows import from_row
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.work import Reading, Work
+from shared.db.transaction import Reading, Work
 from shared.kernel.actor import Actor, Subject, subject_of
 from shared.kernel.ids import new_id
 from shared.kernel.terms import civil_day, end_of

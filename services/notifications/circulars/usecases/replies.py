@@ -17,7 +17,7 @@ from services.notifications.circulars.tables import REPLY_FILES
 from services.notifications.notices.domain.notice import Notice
 from services.notifications.notices.store import notices
 from shared.db.files import Upload
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Actor, subject_of
 
 

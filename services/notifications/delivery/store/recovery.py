@@ -16,8 +16,8 @@ from services.notifications.notices.domain.message import VERIFICATION_REQUESTED
 from services.notifications.notices.store.audiences import was_addressed
 from services.notifications.notices.tables import notices
 from shared.db.base import IdText
+from shared.db.transaction import Work
 from shared.db.wakeups import Topic
-from shared.db.work import Work
 from shared.kernel.ids import least_id, new_id
 
 _MEMBER: Any = bindparam("member_id", type_=IdText)

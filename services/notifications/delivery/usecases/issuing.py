@@ -8,7 +8,7 @@ from services.notifications.notices.domain.log_entry import entry_of_notice
 from services.notifications.notices.domain.message import message_of_notice
 from services.notifications.notices.domain.notice import AudienceKind, Notice
 from services.notifications.notices.store import log_entries, notices
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.ids import new_id
 
 

@@ -9,7 +9,7 @@ from services.notifications.endpoints.domain.endpoint import retired_last
 from services.notifications.notices.domain.message import Message, message_of_member_change
 from services.notifications.notices.wording import EVENT_TYPES
 from shared.contracts.membership import AccessionBasis, MemberAcceded, MemberEnded
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.ids import new_id
 from shared.kernel.terms import start_of
 

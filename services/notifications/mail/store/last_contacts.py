@@ -9,7 +9,7 @@ from services.notifications.endpoints.domain.lifecycle import EndpointStatus
 from services.notifications.endpoints.store import is_for_others
 from services.notifications.endpoints.tables import webhook_endpoints
 from services.notifications.notices.tables import notices
-from shared.db.work import Reading
+from shared.db.transaction import Reading
 from shared.kernel.actor import Issuer
 
 

@@ -10,7 +10,7 @@ from services.notifications.mail.domain.missing_contact import MissingContact
 from services.notifications.mail.tables import missing_contacts
 from shared.db.base import IdText
 from shared.db.rows import from_row, to_row
-from shared.db.work import Work
+from shared.db.transaction import Work
 
 _ENDPOINT: Any = bindparam("endpoint_id", type_=IdText)
 _LOCK = (

@@ -9,7 +9,8 @@ from dataclasses import replace
 from services.notifications.mail.outbound import Mailer
 from services.notifications.mail.store import mailbox
 from services.notifications.notices.domain.attempt import Answer, AttemptOutcome
-from shared.db.work import Database, Work
+from shared.db.database import Database
+from shared.db.transaction import Work
 from shared.kernel.mailbox import LIMITS_END_WITHIN, REFUSED_RECIPIENTS, MailboxFault
 from shared.logs import get_logger
 

@@ -36,8 +36,9 @@ from shared.contracts.notifications import (
     FormerUnitUnreachable,
     RepresentativeUnreachable,
 )
+from shared.db.database import Database
 from shared.db.mandates import represented
-from shared.db.work import Database, Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Scope
 from shared.kernel.association import Sender
 

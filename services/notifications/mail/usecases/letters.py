@@ -8,7 +8,7 @@ from services.notifications.endpoints.domain.endpoint import MAILTO
 from services.notifications.mail.store import letters
 from services.notifications.notices.wording import CONTACT_REPLACED, email_parts
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.work import Work
+from shared.db.transaction import Work
 
 HOME = "/v1/"
 """The link to the home page."""

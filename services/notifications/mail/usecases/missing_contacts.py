@@ -8,7 +8,7 @@ from services.notifications.mail.domain.missing_contact import RETURN_TIME, Miss
 from services.notifications.mail.store import missing_contacts
 from shared.contracts.notifications import ContactUnreachable
 from shared.db.rows import from_row
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.terms import civil_day
 
 

@@ -8,7 +8,7 @@ from services.notifications.notices.wording import OFFICER_EMAIL, email_parts
 from shared.contracts.membership import OfficerChanged
 from shared.db.officers import copy_of, keep_officer
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import TOKEN_ROLES, Actor, Role, Subject
 from shared.kernel.addresses import is_mail_address
 from shared.kernel.ids import new_id

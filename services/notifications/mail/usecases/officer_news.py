@@ -6,7 +6,7 @@ from services.notifications.mail.usecases.officer_emails import WITH_INBOX
 from services.notifications.notices.domain.announcement import Announcement
 from services.notifications.notices.wording import OFFICER_CHANGED, email_parts
 from shared.contracts.membership import OfficerChanged
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Role
 from shared.kernel.addresses import is_mail_address
 from shared.kernel.roles import in_words

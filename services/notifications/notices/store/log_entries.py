@@ -4,7 +4,7 @@ The log and its tables are in ``optional/public_log``.
 """
 
 from services.notifications.notices.domain.log_entry import LogEntry
-from shared.db.work import Reading, Work
+from shared.db.transaction import Reading, Work
 
 
 async def enter(work: Work, *entries: LogEntry) -> None:

@@ -8,7 +8,7 @@ from services.notifications.notices.tables import mergers
 from services.notifications.petitions.tables import petitions
 from shared.contracts.membership import MemberEnded
 from shared.db.roster import roster_periods
-from shared.db.work import Work
+from shared.db.transaction import Work
 
 _STANDS = ~exists().where(  # a period whose ending was reversed has a further row
     roster_periods.c.period_id == mergers.c.period_id,

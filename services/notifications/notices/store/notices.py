@@ -21,7 +21,7 @@ from services.notifications.notices.tables import (
 )
 from shared.db.roster import IS_WHOLE, roster_periods, roster_state, was_member_at
 from shared.db.rows import from_row, to_row
-from shared.db.work import Reading, Work
+from shared.db.transaction import Reading, Work
 from shared.kernel.chain import EMPTY_HEAD
 
 

@@ -6,7 +6,7 @@ from functools import partial
 from services.notifications.optional.public_log.outbound import send_checkpoint
 from services.notifications.optional.public_log.usecases.witnesses import ask_witnesses
 from services.notifications.settings import NotificationsSettings
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.settings import SuiteSettings
 from shared.workers import Worker
 

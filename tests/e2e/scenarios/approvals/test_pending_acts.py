@@ -9,7 +9,7 @@ import pytest_asyncio
 
 from deploy.demo.caller import Caller, path_of
 from deploy.demo.published import published
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from tests.support.association import Story, association

@@ -16,7 +16,7 @@ from services.cases.overview.usecases import list_units_in_cases
 from services.membership.register.usecases import CONTACTS_ID, publish_digest
 from services.notifications.overview.store import delete_contacts
 from shared.contracts.notifications import NotificationsReplayRequested
-from shared.db.work import Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import saying

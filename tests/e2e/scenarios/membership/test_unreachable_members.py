@@ -12,8 +12,8 @@ from typing import Any
 import pytest
 import pytest_asyncio
 
+from shared.db.database import Database
 from shared.db.wakeups import Topic
-from shared.db.work import Database
 from shared.kernel.actor import Role
 from tests.integration.notifications.delivery.owners import DUE_NOW, IDLE
 from tests.support.association import Story, association, with_convention

@@ -15,7 +15,7 @@ from services.portal.pages import SECTIONS
 from services.portal.sign_in import TOKEN, SignIn
 from services.portal.words import names
 from shared.db.acts import BACKUPS, record_act
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.kernel.actor import Role
 from tests.support.association import association
 from tests.support.events import add_dead_event

@@ -10,9 +10,9 @@ from sqlalchemy import text
 from services.cases.service import cases
 from services.cases.settings import CasesSettings
 from services.cases.violations.store import convention_in_versions
+from shared.db.database import Database
 from shared.db.retention import delete_old_rows
 from shared.db.rulebooks import newest_rulebook
-from shared.db.work import Database
 from shared.kernel.ratio import Ratio
 from shared.messaging.memory import MemoryBus
 from shared.service import Service

@@ -11,7 +11,7 @@ from sqlalchemy import text
 
 from deploy.demo.caller import Caller
 from deploy.issuer import DevelopmentIssuer
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.service import Service
 from tests.support.postgres import ZONE
 from tests.support.suite import ISSUER

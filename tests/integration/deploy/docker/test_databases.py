@@ -18,7 +18,7 @@ from deploy.cli import app
 from deploy.docker.databases import make_databases, migrate, why_empty
 from services.membership.service import membership
 from services.membership.settings import MembershipSettings
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.http.server.health import newest_revision
 from shared.service import Service
 from tests.integration.deploy.backups.test_released_backups import FILES, reopened

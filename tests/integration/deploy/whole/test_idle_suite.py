@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import text
 
 from deploy.trial.suite import SERVICES
-from shared.db.work import Database
+from shared.db.database import Database
 from tests.support.eventually import eventually
 from tests.support.postgres import ZONE, TestPostgres, read_value
 from tests.support.topologies import embedded

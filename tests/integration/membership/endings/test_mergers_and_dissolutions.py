@@ -13,9 +13,9 @@ from shared.contracts.membership import (
     MemberEndingAnnounced,
     MemberEndingRetracted,
 )
+from shared.db.database import Database
 from shared.db.roster import members_at
 from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
-from shared.db.work import Database
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.kernel.ids import new_id
 from shared.kernel.terms import start_of

@@ -1,10 +1,6 @@
 """Frequent reads take one SQL statement, or at least no transaction."""
 
-import asyncio
-from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
 from dataclasses import replace
-from typing import Any
 
 from fastapi import APIRouter, Depends
 from sqlalchemy import event, text
@@ -15,7 +11,8 @@ from shared.http.route import WorkRoute
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service
 from tests.integration.membership.office import Office
-from tests.support.suite import RunningApp, running
+from tests.support.statements import recorded_statements
+from tests.support.suite import running
 
 router = APIRouter(prefix="/v1", tags=["tests"], route_class=WorkRoute)
 MEMBER_ID = text("SELECT CAST(:member_id AS text)")
@@ -28,26 +25,26 @@ async def read_own(member_id: MemberId, reading: CurrentReading) -> str:
     return shown
 
 
-@asynccontextmanager
-async def reading_only(service: Service) -> AsyncIterator[tuple[RunningApp, list[str]]]:
-    """Run only the API of the service. Also returns a list of every SQL statement that it runs."""
-    statements: list[str] = []
-
-    def listen(connection: Any, *_: object) -> None:
-        connection.driver_connection.add_query_logger(lambda run: statements.append(run.query))
-
-    async with running(service, MemoryBus(), parts={Part.API}) as app:
-        event.listen(app.database.engine.sync_engine, "connect", listen)
-        yield app, statements
-
-
 async def test_mandate_is_checked_without_a_transaction(office: Office, service: Service) -> None:
     unit, other = await office.member(), await office.member()
-    async with reading_only(replace(service, routers=[router])) as (app, statements):
+    in_transaction = []
+
+    def note(connection, *_):
+        in_transaction.append(connection.connection.driver_connection.is_in_transaction())
+
+    async with running(replace(service, routers=[router]), MemoryBus(), parts={Part.API}) as app:
+        event.listen(app.database.engine.sync_engine, "after_cursor_execute", note)
         path = f"{unit.path}/own"
         assert await app.as_(unit.chair, member=unit.member_id).get(path) == unit.member_id
         await app.as_(other.chair, member=unit.member_id).get(path, expect=403)
         await app.as_(other.chair, member=other.member_id).get(path, expect=403)
-        await asyncio.sleep(0)
-        assert statements
-        assert not any(statement.startswith("BEGIN") for statement in statements)
+        assert set(in_transaction) == {False}
+
+
+async def test_sqlalchemy_listener_sees_the_statements_of_routes(office: Office) -> None:
+    with recorded_statements(office.database) as written:
+        unit = await office.member()
+    with recorded_statements(office.database) as read:
+        await office.public.get(unit.path)
+    assert any(statement.startswith("INSERT INTO members ") for statement in written)
+    assert any("FROM members" in statement for statement in read)

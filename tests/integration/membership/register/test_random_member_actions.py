@@ -38,12 +38,13 @@ from services.membership.register.store.members import get_member
 from services.membership.service import membership
 from shared.contracts.base import Envelope, RegisterChange
 from shared.contracts.membership import MemberAcceded, MemberEnded, RegisterDigested
+from shared.db.database import Database
 from shared.db.migrations import upgrade
 from shared.db.roster import members_at, watermark
 from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
 from shared.db.roster_check import check_roster
 from shared.db.rulebooks import keep_rulebook
-from shared.db.work import Database, Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Actor, Role, Scope, Subject
 from shared.kernel.chain import EMPTY_HEAD
 from shared.kernel.errors import Refusal

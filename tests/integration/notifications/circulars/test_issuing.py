@@ -15,6 +15,7 @@ from shared.kernel.actor import Actor, Role, Subject
 from shared.kernel.versions import ANY_VERSION
 from tests.integration.notifications.conftest import Office, to_members
 from tests.support.register import tampered
+from tests.support.statements import recorded_statements
 from tests.support.suite import ISSUER, code_of
 
 SECRETARY = Actor(Subject(ISSUER, "secretary"), frozenset({Role.SECRETARY}))
@@ -147,19 +148,14 @@ async def test_the_cost_of_issuing_does_not_depend_on_the_number_of_members(offi
 
 async def _cost_of_issue(office: Office) -> dict[str, Any]:
     draft = await office.draft()
-    statements: list[Any] = []
     before = await _rows(office)
     async with office.database.begin() as work:
-        with work._driver.query_logger(statements.append):
+        with recorded_statements(office.database) as statements:
             await issue_circular(work, draft["id"], SECRETARY, ANY_VERSION)
-            await asyncio.sleep(0)  # the driver logs a statement in the next turn of the event loop
     after = await _rows(office)
-    # On a new connection, the driver first asks for the types of columns.
-    ours = [
-        s for s in statements if not {"typeinfo_tree(", "set_config('jit',"} & {*s.query.split()}
-    ]
+    assert len(statements) > 0
     return {
-        "statements": len(ours),
+        "statements": len(statements),
         "rows": {table: after[table] - before[table] for table in before},
     }
 

@@ -16,7 +16,7 @@ from services.notifications.notices.domain.attempt import DEADLINE
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from services.notifications.workers import Deliverer
-from shared.db.work import Database
+from shared.db.database import Database
 from shared.service import Service
 from tests.integration.notifications.conftest import Office
 from tests.support.endpoints import many_endpoints

@@ -13,7 +13,8 @@ from services.notifications.optional.public_log import store
 from services.notifications.optional.public_log.domain.merkle import consistency, tiles_to
 from services.notifications.optional.public_log.outbound import WitnessAnswer, WitnessSilent
 from services.notifications.signed_notes import Verifier
-from shared.db.work import Database, Reading
+from shared.db.database import Database
+from shared.db.transaction import Reading
 from shared.kernel.errors import NotFound
 from shared.workers import part_failed
 

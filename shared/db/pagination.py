@@ -1,0 +1,49 @@
+"""The SQL of keyset pagination. ``shared.http.paging`` adds the cursors."""
+
+from functools import cached_property
+from typing import Any, TypeVar
+
+from sqlalchemy import ColumnElement, Row, Select, Text, bindparam, cast, tuple_
+
+S = TypeVar("S", bound=Select[*tuple[Any, ...]])
+
+
+def paginated(statement: S, *columns: ColumnElement[Any], descending: bool = False) -> S:
+    """Order ``statement`` by ``columns`` for ``Pager.page``. They must never be null, and the last one must be unique.
+
+    A ``Select`` has no public way to read its order, so the columns are also stored in a custom execution option.
+    """
+    ordered = statement.order_by(*(column.desc() if descending else column for column in columns))
+    return ordered.execution_options(keyset=(columns, descending))
+
+
+class Keyset:
+    """The statements for the pages of a ``paginated`` statement. A position is the order columns of a row, as text."""
+
+    def __init__(self, statement: Select[Any]) -> None:
+        options = statement.get_execution_options()
+        if "keyset" not in options:
+            raise TypeError("order the statement with paginated()")
+        self._columns, self._descending = options["keyset"]
+        selected = list(statement.selected_columns)
+        unselected = [c for c in self._columns if not any(c is s for s in selected)]
+        shown = [*selected, *unselected]
+        self._indexes = [next(i for i, s in enumerate(shown) if s is c) for c in self._columns]
+        self.parameters = [f"position_{number}" for number in range(len(self._columns))]
+        self.first_page = statement.add_columns(*unselected).limit(bindparam("limit"))
+
+    @cached_property
+    def next_page(self) -> Select[Any]:
+        """The statement for the page after the position that is passed in ``parameters``."""
+        position = tuple_(
+            *(
+                cast(bindparam(name, type_=Text), column.type)
+                for name, column in zip(self.parameters, self._columns, strict=True)
+            )
+        )
+        row = tuple_(*self._columns)
+        return self.first_page.where(row < position if self._descending else row > position)
+
+    def position_of(self, row: Row[Any]) -> list[str]:
+        """The position of a row of one of these statements."""
+        return [str(row[index]) for index in self._indexes]

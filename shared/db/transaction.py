@@ -1,0 +1,192 @@
+"""What stores run their statements on: a reader without a transaction, or a transaction with its outbox."""
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from datetime import date, datetime
+from functools import cache, lru_cache
+from typing import Any
+from zoneinfo import ZoneInfo
+
+from sqlalchemy import CursorResult, Executable, Table, select, text
+from sqlalchemy.dialects.postgresql import insert
+from sqlalchemy.ext.asyncio import AsyncConnection, AsyncTransaction
+
+from shared.contracts.base import Envelope, Event, envelope
+from shared.db.sql_time import TODAY
+from shared.db.wakeups import Topic
+from shared.kernel.ids import new_id
+from shared.kernel.pending import PendingAct, Question
+from shared.kernel.terms import civil_day
+from shared.logs import request_id, traceparent
+
+CACHED_STATEMENTS = 1_000
+"""The size of the statement caches. It is larger than the number of statements of a service."""
+
+Asked = tuple[Question, Sequence[Event]]
+"""The question for a second officer, and what others hear when the act is entered."""
+
+
+_text = lru_cache(CACHED_STATEMENTS)(text)
+_insert = cache(insert)
+
+
+@cache
+def _upsert(table: Table, columns: frozenset[str]) -> Executable:
+    statement = insert(table)
+    key = [column.name for column in table.primary_key]
+    changed = {
+        name: statement.excluded[name] for name in sorted(columns.difference(key, ["created_at"]))
+    }
+    if not changed:
+        return statement.on_conflict_do_nothing(index_elements=key)
+    return statement.on_conflict_do_update(index_elements=key, set_=changed)
+
+
+_TODAY = select(TODAY)
+
+
+class Reading:
+    """Runs statements on one connection. Pass their parameters (``:name`` or ``bindparam``) as keyword arguments.
+
+    A statement is SQL text or a Core expression. The parameters ``now`` and ``zone`` are supplied. In a Core UPDATE or INSERT,
+    SQLAlchemy writes each parameter that is named like a column to that column.
+    """
+
+    now: datetime | None = None
+
+    def __init__(self, connection: AsyncConnection, zone: ZoneInfo) -> None:
+        self._connection = connection
+        self.zone = zone
+
+    async def rows(self, statement: Executable | str, /, **values: Any) -> Sequence[Any]:
+        """Run ``statement`` and return all rows, if it has any."""
+        result = await self._execute(statement, values)
+        return result.all() if result.returns_rows else []
+
+    async def row(self, statement: Executable | str, /, **values: Any) -> Any:
+        """The first row of ``statement``, or None."""
+        rows = await self.rows(statement, **values)
+        return rows[0] if rows else None
+
+    async def value(self, statement: Executable | str, /, **values: Any) -> Any:
+        """The first column of the first row, or None."""
+        row = await self.row(statement, **values)
+        return None if row is None else row[0]
+
+    async def read_today(self) -> date:
+        """The calendar day of the procedure clock in the time zone of the organ."""
+        today: date = await self.value(_TODAY)
+        return today
+
+    async def _execute(
+        self, statement: Executable | str, values: Mapping[str, Any]
+    ) -> CursorResult[Any]:
+        clause = _text(statement) if isinstance(statement, str) else statement
+        return await self._connection.execute(
+            clause, {"now": self.now, "zone": self.zone.key, **values}
+        )
+
+
+class Work(Reading):
+    """A running transaction.
+
+    ``now`` is the time of the procedure clock at the beginning of the transaction, in UTC. The workers for the topics in
+    ``wakes`` are woken after the commit. ``event_id``: the event whose reaction is running, if any. ``asked``: the
+    running act needs a second officer, so it is never committed. ``agreed``: it has one. See ``ask_second``.
+    """
+
+    now: datetime
+    event_id: str = ""
+    asked: Asked | None = None
+    agreed: PendingAct | None = None
+
+    def __init__(self, connection: AsyncConnection, zone: ZoneInfo) -> None:
+        super().__init__(connection, zone)
+        self.wakes: set[Topic] = set()
+
+    async def run(self, statement: Executable | str, /, **values: Any) -> None:
+        """Run a statement that returns no rows."""
+        await self._execute(statement, values)
+
+    async def add(self, table: Table, *rows: Mapping[str, Any]) -> None:
+        """Insert ``rows``. A row that exists already is an error.
+
+        Rows are dicts by column name. All must have the same columns.
+        """
+        if rows:
+            await self._connection.execute(_insert(table), rows)
+
+    async def save(self, table: Table, *rows: Mapping[str, Any]) -> None:
+        """The same, but update the rows whose primary keys exist already, except for ``created_at``."""
+        if rows:
+            await self._connection.execute(_upsert(table, frozenset(rows[0])), rows)
+
+    def savepoint(self) -> AsyncTransaction:
+        """A context manager. If its block raises, only the changes of the block are rolled back."""
+        return self._connection.begin_nested()
+
+    async def start_over(self) -> None:
+        """Roll back, which releases all locks. The next statement begins a new transaction."""
+        await self._connection.rollback()
+        self.asked = self.agreed = None
+
+    @property
+    def today(self) -> date:
+        """The calendar day of ``now`` in the time zone of the organ."""
+        return civil_day(self.now, self.zone)
+
+    async def read_clock(self) -> datetime:
+        """Update ``now``. Call it after waiting for a lock if the exact time of the action matters."""
+        self.now = await self.value("SELECT procedure_now()")
+        return self.now
+
+    async def announce(self, *events: Event) -> list[Envelope]:
+        """Write ``events`` to the outbox and return their envelopes in the same order.
+
+        Each gets the next sequence number of its aggregate. Lock the aggregate first, so that its events are numbered in
+        the order of its changes.
+        """
+        if not events:
+            return []
+        counts = Counter(event.aggregate_id for event in events)
+        last = await self.rows(
+            """
+            INSERT INTO announcement_counts (aggregate_id, last)
+            SELECT * FROM unnest(CAST(:ids AS text[]), CAST(:counts AS integer[])) AS up (id, n) ORDER BY id
+            ON CONFLICT (aggregate_id) DO UPDATE SET last = announcement_counts.last + excluded.last
+            RETURNING aggregate_id, last
+            """,
+            ids=list(counts),
+            counts=list(counts.values()),
+        )
+        next_sequence = {row.aggregate_id: row.last - counts[row.aggregate_id] + 1 for row in last}
+        envelopes = []
+        for event in events:
+            sequence = next_sequence[event.aggregate_id]
+            next_sequence[event.aggregate_id] += 1
+            envelopes.append(
+                envelope(
+                    event,
+                    id=new_id("evt"),
+                    sequence=sequence,
+                    time=self.now,
+                    requestid=request_id.get(),
+                    traceparent=traceparent.get(),
+                )
+            )
+        await self.run(
+            """
+            INSERT INTO outgoing_events (event_id, aggregate_id, sequence, type, body, is_retained)
+            SELECT * FROM unnest(CAST(:event_ids AS text[]), CAST(:aggregate_ids AS text[]),
+                                 CAST(:sequences AS integer[]), CAST(:types AS text[]), CAST(:bodies AS text[]),
+                                 CAST(:retained AS boolean[]))
+            """,
+            event_ids=[e.id for e in envelopes],
+            aggregate_ids=[e.partitionkey for e in envelopes],
+            sequences=[int(e.sequence) for e in envelopes],
+            types=[e.type for e in envelopes],
+            bodies=[e.to_json().decode() for e in envelopes],
+            retained=[event.retained for event in events],
+        )
+        self.wakes.add(Topic.OUTGOING_EVENTS)
+        return envelopes
