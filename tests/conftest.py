@@ -8,6 +8,7 @@ import pytest
 from shared import logs
 from shared.db.database import Database
 from tests.support.broker import RabbitNode
+from tests.support.declared_responses import Received, recording, undeclared
 from tests.support.postgres import ZONE, TestPostgres
 
 logs.configure(json=False, level="WARNING")
@@ -30,6 +31,21 @@ def _databases_end_with_their_test(request: pytest.FixtureRequest) -> Iterator[N
     postgres: TestPostgres = request.getfixturevalue("postgres")
     with postgres.giving_back():
         yield
+
+
+@pytest.fixture(scope="session", autouse=True)
+def received_responses() -> Iterator[set[Received]]:
+    with recording() as received:
+        yield received
+
+
+@pytest.fixture(autouse=True)
+def _responses_are_declared(received_responses: set[Received]) -> Iterator[None]:
+    yield
+    differences = {undeclared(received_responses.pop()) for _ in range(len(received_responses))} - {
+        None
+    }
+    assert not differences, "correct the @declares of these routes"
 
 
 @pytest.fixture(scope="session")

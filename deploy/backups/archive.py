@@ -12,6 +12,7 @@ import zlib
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import AsyncExitStack, contextmanager
 from errno import EEXIST
+from functools import partial
 from operator import methodcaller
 from pathlib import Path
 from typing import IO, Any
@@ -136,17 +137,13 @@ def restore(
         empty = asyncio.run(_empty(services, mark))
         done = [service.name for service in services if service not in empty]
         for service in reversed(empty):  # notifications first, because its rows show wrong keys
-
-            def fill(connection: sa.Connection, service: Service = service) -> None:
-                filled = _fill(connection, service.name, archive, mark)
-                for metadata in service.tables:
-                    for table in metadata.tables.values():
-                        if table.name in filled and AFTER_RESTORE in table.info:
-                            connection.exec_driver_sql(table.info[AFTER_RESTORE])
-                _refuse_advanced_clock(connection, service)
-                if not (other_keys or WEBHOOK_KEYS in checks):
-                    refuse_other_webhook_keys(connection, service)
-
+            fill = partial(
+                _restore_rows,
+                service,
+                archive,
+                mark,
+                check_webhook_keys=not (other_keys or WEBHOOK_KEYS in checks),
+            )
             try:
                 migrate(service, administrator, revisions[service.name], fill)
             except Exception as fault:
@@ -164,6 +161,24 @@ def restore(
                 "Run `gongyue migrate`: it does only what is missing."
             ) from fault
     return not_set(checks, services)
+
+
+def _restore_rows(
+    service: Service,
+    archive: ZipFile,
+    mark: str,
+    connection: sa.Connection,
+    *,
+    check_webhook_keys: bool,
+) -> None:
+    """Fill the empty database of ``service``, and check the result before it is committed."""
+    filled = _fill(connection, service.name, archive, mark)
+    for table in (table for metadata in service.tables for table in metadata.tables.values()):
+        if table.name in filled and AFTER_RESTORE in table.info:
+            connection.exec_driver_sql(table.info[AFTER_RESTORE])
+    _refuse_advanced_clock(connection, service)
+    if check_webhook_keys:
+        refuse_other_webhook_keys(connection, service)
 
 
 async def officers_of(membership: Service) -> list[str]:

@@ -37,14 +37,8 @@ def run(
         sys.exit(f"gongyue does not start: {refusal}")
     with postgres:
         folder = ExampleFolder(data)
-        if folder.is_marked and not is_demo:  # real data may be entered from now on
-            folder.unmark()
-            console.print(
-                f"The example in {data} counts as real data from now on: its clock runs on, and --fresh does not delete it."
-            )
-        if folder.is_marked and (is_fresh or not folder.ids):  # or its filling was interrupted
-            folder.mark({})
-            postgres.drop_databases(SERVICES)
+        if folder.is_marked:
+            _reopen_example(folder, data, postgres, console, is_demo=is_demo, is_fresh=is_fresh)
         with ending_if_refused():
             suite = prepare(postgres, port=port, keys=data / "keys", is_demo=is_demo)
         if is_demo and not folder.is_marked and asyncio.run(is_unused(suite.services)):
@@ -72,6 +66,26 @@ def run(
                     await asyncio.wait([server], timeout=RESTART_SECONDS)
 
         _until_stopped(serve(), console)
+
+
+def _reopen_example(
+    folder: ExampleFolder,
+    data: Path,
+    postgres: EmbeddedPostgres,
+    console: Console,
+    *,
+    is_demo: bool,
+    is_fresh: bool,
+) -> None:
+    """Turn an earlier example into real data, or empty it if a new one is needed."""
+    if not is_demo:  # real data may be entered from now on
+        folder.unmark()
+        console.print(
+            f"The example in {data} counts as real data from now on: its clock runs on, and --fresh does not delete it."
+        )
+    elif is_fresh or not folder.ids:  # or its filling was interrupted
+        folder.mark({})
+        postgres.drop_databases(SERVICES)
 
 
 async def _announce(suite: EmbeddedSuite, data: Path, console: Console, *, is_demo: bool) -> None:

@@ -152,16 +152,19 @@ class Portal:
             self._sign_in.act_for(response, visitor.member or "")
         return response
 
-    async def _answer(self, page: Page, request: Request, api: Api) -> Response:
-        language = api.language
-        section, has_forms = page.section, api.visitor.token or page.template == "oversight"
-        calls = await self.learn() if section or has_forms else Calls([])
+    async def _refresh_caches(self, page: Page, api: Api) -> None:
         if page.calls:
             await self._choices.refresh(api.as_public())
             await self._association.refresh()
             await self._officers.refresh(api, at_once=page.path == "/officers/{id}")
         if page.template != "oversight":
             await self._units.refresh(api)
+
+    async def _answer(self, page: Page, request: Request, api: Api) -> Response:
+        language = api.language
+        section, has_forms = page.section, api.visitor.token or page.template == "oversight"
+        calls = await self.learn() if section or has_forms else Calls([])
+        await self._refresh_caches(page, api)
         draw = self._drawing(request, page, api, calls)
         refusal, typed, forms = None, dict[str, Any](), self._forms(api, calls)
         if request.method == "POST":
@@ -183,12 +186,7 @@ class Portal:
         try:
             found, work = await _read_page(page, request, api, calls)
         except Refused as refused:
-            if typed and (refused.status == 401 or refused.status >= 429):
-                return await _unsent(request, draw, refused)
-            if refused.status == 401 and api.visitor.token and TRIED not in request.cookies:
-                return RedirectResponse(f"/sign-in?{urlencode({'to': address_of(request)})}", 303)
-            left = refused.status in (403, 404) and await has_left(api)
-            return await draw("refused", refused.status, refusal=refused, has_left=left)
+            return await _page_refused(request, api, draw, refused, has_input=bool(typed))
         if page.template == "association" and "secretary" in api.visitor.roles:
             self._association.take(found["item"])  # so that a change shows at once
         shown: dict[str, Any] = {
@@ -336,6 +334,23 @@ async def _read_page(
     if DONE in request.cookies and request.method == "GET":
         work["coming"] = await read_next(api, found.get("item"))
     return found, work
+
+
+async def _page_refused(
+    request: Request,
+    api: Api,
+    draw: Callable[..., Awaitable[Response]],
+    refused: Refused,
+    *,
+    has_input: bool,
+) -> Response:
+    """The response if the API refuses to show a page. ``has_input``: the visitor has typed something that must not get lost."""
+    if has_input and (refused.status == 401 or refused.status >= 429):
+        return await _unsent(request, draw, refused)
+    if refused.status == 401 and api.visitor.token and TRIED not in request.cookies:
+        return RedirectResponse(f"/sign-in?{urlencode({'to': address_of(request)})}", 303)
+    left = refused.status in (403, 404) and await has_left(api)
+    return await draw("refused", refused.status, refusal=refused, has_left=left)
 
 
 async def _unsent(

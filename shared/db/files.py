@@ -4,8 +4,8 @@ Each service keeps the chunks of its files in a table of its own, with the colum
 uploads and downloads need little memory.
 """
 
-from collections.abc import Sequence
 from dataclasses import dataclass
+from datetime import datetime
 from functools import cache
 from typing import IO, Any
 
@@ -16,7 +16,6 @@ from sqlalchemy import (
     Integer,
     LargeBinary,
     MetaData,
-    Row,
     Select,
     String,
     Table,
@@ -26,6 +25,7 @@ from sqlalchemy import (
 )
 
 from shared.db.base import IdText, Instant
+from shared.db.rows import from_rows
 from shared.db.transaction import Reading, Work
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
@@ -77,26 +77,39 @@ def _deletion(documents: Table) -> Delete:
 
 
 @dataclass(frozen=True, slots=True)
+class StoredFile:
+    """A file without its content. ``sha256`` is hexadecimal."""
+
+    id: str
+    title: str
+    size: int
+    sha256: str
+    uploaded_at: datetime
+
+
+@dataclass(frozen=True, slots=True)
 class Shelf:
     """Files with a title, in two tables. ``owner`` are the columns of ``documents`` that say to what a file belongs."""
 
     documents: Table
     chunks: Table
 
-    async def add(self, work: Work, title: str, upload: Upload, **owner: Any) -> Row[Any]:
-        """Store a file. Returns its row."""
+    async def add(self, work: Work, title: str, upload: Upload, **owner: Any) -> StoredFile:
+        """Store a file."""
         id = new_id("doc")
         about = {"title": title, "size": upload.size, "sha256": upload.sha256}
         await work.add(self.documents, {"id": id, "uploaded_at": work.now, **about, **owner})
         await write_file(work, self.chunks, id, upload.file)
         return await self.get(work, id)
 
-    async def all(self, reading: Reading, **owner: str) -> Sequence[Row[Any]]:
-        """The rows of the files of ``owner``, oldest first."""
-        return await reading.rows(_owned(self.documents, frozenset(owner)), **owner)
+    async def all(self, reading: Reading, **owner: str) -> list[StoredFile]:
+        """The files of ``owner``, oldest first."""
+        return from_rows(
+            StoredFile, await reading.rows(_owned(self.documents, frozenset(owner)), **owner)
+        )
 
-    async def get(self, reading: Reading, id: str, **owner: str) -> Row[Any]:
-        """The row of a file. Raises NotFound, also if it is not that of ``owner``."""
+    async def get(self, reading: Reading, id: str, **owner: str) -> StoredFile:
+        """One file. Raises NotFound, also if it is not that of ``owner``."""
         rows = await self.all(reading, id=id, **owner)
         if not rows:
             raise NotFound

@@ -145,7 +145,7 @@ async def lock_roster(work: Work) -> Watermark:
     row = await work.row(_LOCKED_STATE)
     if row is None:
         await work.save(roster_state, {"only": True})
-        row = await work.row(_LOCKED_STATE)
+        row = await work.one(_LOCKED_STATE)
     return Watermark(*row)
 
 

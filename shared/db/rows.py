@@ -1,5 +1,6 @@
 """Converts between dataclasses and table rows with the same names."""
 
+from collections.abc import Iterable
 from dataclasses import fields
 from typing import TYPE_CHECKING, Any, TypeVar
 
@@ -22,3 +23,13 @@ def from_row(kind: type[T], row: Row[Any], /, **more: Any) -> T:
     names = (field.name for field in fields(kind) if field.name not in more)
     columns = row._mapping
     return kind(**{name: columns[name] for name in names}, **more)
+
+
+def from_rows(kind: type[T], rows: Iterable[Row[Any]]) -> list[T]:
+    """``from_row`` for each of ``rows``."""
+    return [from_row(kind, row) for row in rows]
+
+
+def from_optional_row(kind: type[T], row: Row[Any] | None) -> T | None:
+    """``from_row``, or None if there is no row."""
+    return None if row is None else from_row(kind, row)

@@ -7,7 +7,7 @@ from functools import cache, lru_cache
 from typing import Any
 from zoneinfo import ZoneInfo
 
-from sqlalchemy import CursorResult, Executable, Table, select, text
+from sqlalchemy import CursorResult, Executable, Row, Table, select, text
 from sqlalchemy.dialects.postgresql import insert
 from sqlalchemy.ext.asyncio import AsyncConnection, AsyncTransaction
 
@@ -21,6 +21,8 @@ from shared.logs import request_id, traceparent
 
 CACHED_STATEMENTS = 1_000
 """The size of the statement caches. It is larger than the number of statements of a service."""
+
+AnyRow = Row[*tuple[Any, ...]]
 
 Asked = tuple[Question, Sequence[Event]]
 """The question for a second officer, and what others hear when the act is entered."""
@@ -58,15 +60,19 @@ class Reading:
         self._connection = connection
         self.zone = zone
 
-    async def rows(self, statement: Executable | str, /, **values: Any) -> Sequence[Any]:
+    async def rows(self, statement: Executable | str, /, **values: Any) -> Sequence[AnyRow]:
         """Run ``statement`` and return all rows, if it has any."""
         result = await self._execute(statement, values)
         return result.all() if result.returns_rows else []
 
-    async def row(self, statement: Executable | str, /, **values: Any) -> Any:
+    async def row(self, statement: Executable | str, /, **values: Any) -> AnyRow | None:
         """The first row of ``statement``, or None."""
         rows = await self.rows(statement, **values)
         return rows[0] if rows else None
+
+    async def one(self, statement: Executable | str, /, **values: Any) -> AnyRow:
+        """The row of a statement that returns exactly one. Raises NoResultFound or MultipleResultsFound otherwise."""
+        return (await self._execute(statement, values)).one()
 
     async def value(self, statement: Executable | str, /, **values: Any) -> Any:
         """The first column of the first row, or None."""

@@ -10,7 +10,7 @@ from fastapi import Depends, Request
 
 from shared.http.dependencies import READING, CurrentReading
 from shared.http.problems import InvalidRequest, SignInRequired
-from shared.kernel.actor import READS_ALL, Actor, Former, Grant, Role, Scope, Subject
+from shared.kernel.actor import READS_ALL, Actor, Former, Grant, Role, Scope, Subject, subject_of
 from shared.kernel.errors import Forbidden, NotFound, Refusal
 from shared.kernel.text import Text
 
@@ -118,29 +118,40 @@ class Access:
         if actor.subject is None:
             raise SignInRequired
         named = request.path_params[self.own] if self.own else request.headers.get(MEMBER_HEADER)
-        if self.signed_in or actor.has(*self.roles):
-            return actor
-        if self.persons and (named == NO_MEMBER or (actor.roles and named is None)):
+        if self._admits_without_member(actor, named):
             return actor
         try:
             reads = self.systems and request.method in READING
             return await self._represent(actor, represented, named, reads=reads)
-        except (Forbidden, MemberNotNamed) as refusal:
+        except (Forbidden, MemberNotNamed) as error:
             if self.public:
-                return replace(actor, names_member=not isinstance(refusal, MemberNotNamed))
-            if isinstance(refusal, MemberNotNamed):
-                raise
-            if self.tells_systems(request.method) and await represented(
-                actor.subject, READS_ALL, Former(self.former), named
+                return replace(actor, names_member=not isinstance(error, MemberNotNamed))
+            if isinstance(error, MemberNotNamed) or await self._may_see(
+                request, actor, represented, named
             ):
                 raise
-            if self.seen_by is None:
-                raise NotFound from None
-            try:
-                await self.seen_by.check(request, actor, represented)
-            except (Forbidden, NotFound, SignInRequired, MemberNotNamed):
-                raise NotFound from None
-            raise
+            raise NotFound from None
+
+    def _admits_without_member(self, actor: Actor, named: str | None) -> bool:
+        if self.signed_in or actor.has(*self.roles):
+            return True
+        return self.persons and (named == NO_MEMBER or (bool(actor.roles) and named is None))
+
+    async def _may_see(
+        self, request: Request, actor: Actor, represented: RepresentedNow, named: str | None
+    ) -> bool:
+        """Whether a refused caller may know that the resource exists, and so gets 403 instead of 404."""
+        if self.tells_systems(request.method) and await represented(
+            subject_of(actor), READS_ALL, Former(self.former), named
+        ):
+            return True
+        if self.seen_by is None:
+            return False
+        try:
+            await self.seen_by.check(request, actor, represented)
+        except (Forbidden, NotFound, SignInRequired, MemberNotNamed):
+            return False
+        return True
 
     async def _represent(
         self, actor: Actor, represented: RepresentedNow, named: str | None, *, reads: bool
@@ -180,9 +191,8 @@ class Access:
         """Whether a system that reads the resource gets NoMandate for this method, because 404 would not be true."""
         return method not in READING and self.scope is not None and (self.seen_by or self).systems
 
-    @property
-    def refusals(self) -> set[type[Refusal]]:
-        """The refusals that ``check`` can raise."""
+    def errors(self, method: str) -> set[type[Refusal]]:
+        """The errors that ``check`` can raise for a request with this method."""
         if self.public:
             return set()
         found: set[type[Refusal]] = {SignInRequired}
@@ -191,7 +201,7 @@ class Access:
             found |= {NotFound} if is_hidden else set()
             found |= {RoleMissing} if self.seen_by else set()
         if self.scope is not None:
-            found |= {NoMandate} if self.seen_by else set()
+            found |= {NoMandate} if self.seen_by or self.tells_systems(method) else set()
             found |= set() if self.own else {MemberNotNamed}
         return found
 

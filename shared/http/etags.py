@@ -7,8 +7,9 @@ from typing import Annotated
 
 from fastapi import Depends, Header, Request, Response
 
+from shared.http.declarations import declares
 from shared.http.problems import PreconditionRequired
-from shared.kernel.versions import ANY_VERSION, NO_VERSION, Expected
+from shared.kernel.versions import ANY_VERSION, NO_VERSION, Expected, Outdated
 
 _ETAG = re.compile(r'^(?:W/)?"(\d{1,9})-[^"]+"$')
 _GZIP = "gzip"
@@ -81,6 +82,7 @@ def _known(request: Request) -> list[str]:
     return [tag.strip().removeprefix("W/") for tag in header.split(",")]
 
 
+@declares(Outdated)
 async def _expected(
     request: Request,
     header: Annotated[
@@ -99,6 +101,7 @@ async def _expected(
     return Expected(frozenset(int(match[1]) for match in matches if match))
 
 
+@declares(Outdated, PreconditionRequired)
 async def _required(
     request: Request,
     header: Annotated[

@@ -54,7 +54,7 @@ async def claim_key(request: Request, work: CurrentWork, actor: CurrentActor) ->
     }
     try:
         # Inserts the key, or returns the row that is there. Its status is 0 if the key is new.
-        claimed = await work.row(
+        claimed = await work.one(
             """
             INSERT INTO idempotency_keys (principal, operation, key, fingerprint, status, headers, body)
             SELECT :principal, :operation, :key, :fingerprint, 0, '{}', ''

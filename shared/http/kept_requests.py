@@ -105,7 +105,18 @@ class PendingActOut(View):
     ] = False
 
 
-KEPT: Any = {202: {"model": PendingActOut, "description": "It waits for another officer."}}
+KEPT: Any = {
+    202: {
+        "model": PendingActOut,
+        "description": "It waits for another officer.",
+        "headers": {
+            "Location": {
+                "description": "The URL of the pending act.",
+                "schema": {"type": "string", "format": "uri"},
+            }
+        },
+    }
+}
 """The ``responses`` of a route whose act can wait. A released route must not get a new success, so it answers 409 instead."""
 
 

@@ -14,6 +14,7 @@ from sqlalchemy import Row, Select
 
 from shared.db.pagination import Keyset
 from shared.db.transaction import CACHED_STATEMENTS, Reading
+from shared.http.declarations import declares
 from shared.http.dependencies import CurrentActor
 from shared.http.lists_as_sheets import wanted_table
 from shared.http.problems import CursorInvalid, TableTooLong
@@ -103,6 +104,7 @@ class Pager:
         return hmac.digest(self._key, self._bound_to + b"\0" + payload, hashlib.sha256)[:MAC_BYTES]
 
 
+@declares(CursorInvalid, TableTooLong)
 async def _pager(
     request: Request,
     actor: CurrentActor,

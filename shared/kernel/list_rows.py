@@ -78,35 +78,75 @@ def is_no_unit(cells: Sequence[str], meanings: Sequence[str], titles: str = "") 
     """Whether a row is beyond doubt no unit. ``meanings``: those of the columns. ``titles``: the words above the column names."""
     if names_a_unit(cells):
         return False
-    own = {
-        place: " ".join(retyped(cell[:LONGEST]).split())
-        for place, cell in enumerate(cells)
-        if cell.strip() and not isinstance(cell, FromAbove)
-    }
-    read = {p: text for p, text in own.items() if p >= len(meanings) or meanings[p]}
-    keys = [p for p in read if p < len(meanings) and meanings[p] in KEYS]
-    words = [(p, text) for p, text in own.items() if not text.rstrip(".、").isdecimal()]
-    is_numbered = bool(read) and len(own) > 1 and own[min(own)].isdecimal()
-    if words and _NOTE.match(words[0][1]):
-        place, first = words[0]
-        bare = first.rstrip("。")
-        has_particulars = any(p in read and not _ASIDE.search(text) for p, text in words[1:])
-        is_name = _ends(_COMPANY, first) or (  # as in Total (China) Ltd.
-            is_numbered and (has_particulars or _ends(_BODY, bare) or _ends(_COMPANY, bare))
-        )
-        if place in keys and ":" not in first and is_name:
-            return False
-        return not any(_ends(_COMPANY, own[p]) for p in keys if p != place)
-    if is_numbered or any(_HIDES_UNIT.search(t) or _ends(_COMPANY, t) for t in own.values()):
+    row = _Row(cells, meanings)
+    if row.begins_like_a_note:
+        return not (row.begins_with_a_name or row.has_another_company)
+    if row.is_numbered or row.may_hide_a_unit:
         return False
     above = comparable(titles)
-    return all(
-        isinstance(cells[p], Across)
-        or (len(text) > 3 and comparable(text) in above)
-        or (_ASIDE.search(text) and not (p in keys and ":" not in text and _ends(_BODY, text)))
-        or (p not in keys and len(own) == 1)
-        for p, text in read.items()
-    )
+    return all(row.is_decoration(place, above) for place in row.imported)
+
+
+class _Row:
+    """The filled cells of a row, each by its place.
+
+    ``imported``: the places outside of ignored columns. ``keys``: those of ``KEYS``. ``words``: those that are not numbers.
+    """
+
+    def __init__(self, cells: Sequence[str], meanings: Sequence[str]) -> None:
+        self._cells = cells
+        self.texts = {
+            place: " ".join(retyped(cell[:LONGEST]).split())
+            for place, cell in enumerate(cells)
+            if cell.strip() and not isinstance(cell, FromAbove)
+        }
+        ignored = {place for place, meaning in enumerate(meanings) if not meaning}
+        self.imported = self.texts.keys() - ignored
+        self.keys = self.texts.keys() & {p for p, meaning in enumerate(meanings) if meaning in KEYS}
+        self.words = [p for p, text in self.texts.items() if not text.rstrip(".、").isdecimal()]
+
+    @property
+    def is_numbered(self) -> bool:
+        """Whether it begins with a serial number, as the rows of units do."""
+        texts = self.texts
+        return bool(self.imported) and len(texts) > 1 and texts[min(texts)].isdecimal()
+
+    @property
+    def begins_like_a_note(self) -> bool:
+        """Whether its first words are those of a total, a note or a signature."""
+        return bool(self.words) and _NOTE.match(self.texts[self.words[0]]) is not None
+
+    @property
+    def begins_with_a_name(self) -> bool:
+        """Whether its first words are a name all the same, such as Total (China) Ltd."""
+        place, *others = self.words
+        first = self.texts[place]
+        if place not in self.keys or ":" in first:
+            return False
+        has_particulars = any(
+            p in self.imported and not _ASIDE.search(self.texts[p]) for p in others
+        )
+        ends_as_name = any(_ends(ending, first.rstrip("。")) for ending in (_BODY, _COMPANY))
+        return _ends(_COMPANY, first) or (self.is_numbered and (has_particulars or ends_as_name))
+
+    @property
+    def has_another_company(self) -> bool:
+        """Whether a key other than its first words is the name of a company."""
+        return any(_ends(_COMPANY, self.texts[place]) for place in self.keys - {self.words[0]})
+
+    @property
+    def may_hide_a_unit(self) -> bool:
+        """Whether any cell contains an identifier, an address or the name of a company."""
+        return any(_HIDES_UNIT.search(t) or _ends(_COMPANY, t) for t in self.texts.values())
+
+    def is_decoration(self, place: int, titles: str) -> bool:
+        """Whether a cell is a heading, a part of the comparable ``titles``, or a lone remark."""
+        text, is_key = self.texts[place], place in self.keys
+        if isinstance(self._cells[place], Across) or (len(text) > 3 and comparable(text) in titles):
+            return True
+        if not is_key:
+            return bool(_ASIDE.search(text)) or len(self.texts) == 1
+        return bool(_ASIDE.search(text)) and (":" in text or not _ends(_BODY, text))
 
 
 def _ends(ending: re.Pattern[str], text: str) -> bool:

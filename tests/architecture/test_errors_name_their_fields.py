@@ -4,7 +4,6 @@ import ast
 from pathlib import Path
 
 from deploy.declared import services
-from shared.http.docs.possible_errors import reached_by
 from shared.http.faults import fields_of
 from shared.http.route import WorkRoute
 from shared.kernel.errors import Invalid
@@ -55,6 +54,5 @@ def test_each_place_is_in_a_request_that_can_be_refused_so() -> None:
         body = route.body_field and route.body_field.field_info.annotation
         places = [f"/{field}" for field in fields_of(body)]
         places += [f"?{field.alias}" for field in route.dependant.query_params]
-        kinds = reached_by(*route.calls, reads=False).refusals
-        unused -= {(kind, place) for kind in kinds for place in places}
+        unused -= {(kind, place) for kind in route.errors for place in places}
     assert not unused

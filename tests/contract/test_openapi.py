@@ -7,12 +7,12 @@ import httpx
 import pytest
 from jsonschema import Draft202012Validator  # type: ignore[import-untyped]
 
-from deploy.declared import services
 from shared.http.docs.joined import joined
 from shared.http.docs.json_schema import NULL, SCHEMAS, Schema, name_in, objects_in, used_by
-from shared.messaging.memory import MemoryBus
-from shared.service import Part, create_app
-from tests.support.documented import check_documented, openapi_documents
+from shared.http.problems import MEDIA_TYPE
+from shared.kernel.errors import errors_in
+from tests.support.declared_responses import undeclared
+from tests.support.documented import openapi_documents
 
 Documents = dict[str, Schema]
 
@@ -25,6 +25,16 @@ RESERVED = {
     *("Client", "Configuration", "Request", "Response"),
 }
 """Classes that the generated code imports or defines itself."""
+
+NOT_SENT_BY_ROUTES = {
+    "case_ended_no_period",
+    "left_again_since",
+    "member_list_unreadable",
+    "readmission_day_missing",
+    "roster_behind",
+    "unknown_proposal_of_roll",
+}
+"""Errors of background work: reading an imported file, and handling events."""
 
 READS_WITH_A_CONFLICT = {
     "download_circular_document": ["content_blocked"],
@@ -150,7 +160,7 @@ def test_a_read_lists_only_conflicts_that_it_can_have(document: Schema) -> None:
     ("code", "operations"),
     [
         ("voting_closed", {"cast_vote"}),
-        ("capacity_not_needed", {"assign_case_officer", "take_mediation"}),
+        ("capacity_not_needed", {"assign_case_officer"}),
         ("no_office", {"appoint_officer", "change_officer", "agree_in_membership"}),
     ],
 )
@@ -165,14 +175,37 @@ def test_a_rule_is_listed_only_where_it_is_asked(
     assert listing == operations
 
 
-async def test_tests_notice_an_error_that_only_a_release_listed() -> None:
-    (membership,) = (service for service in services() if service.name == "membership")
-    check = check_documented([create_app(membership, MemoryBus(), parts={Part.API})])
-    answer = httpx.Response(
-        409,
-        headers={"content-type": "application/problem+json"},
-        json={"status": 409, "code": "subject_has_mandate"},
-        request=httpx.Request("GET", "http://suite.test/v1/members"),
-    )
-    with pytest.raises(AssertionError, match="subject_has_mandate"):
-        await check(answer)
+@pytest.mark.parametrize(
+    ("request_line", "status", "headers", "code", "difference"),
+    [
+        ("GET /v1/members", 409, {}, "subject_has_mandate", "does not declare subject_has_mandate"),
+        ("GET /v1/members", 400, {}, "cursor_invalid", None),
+        ("POST /v1/applications", 200, {}, None, "does not declare the status 200"),
+        ("POST /v1/applications", 201, {"ETag": '"1-a"'}, None, "but sent ['ETag']"),
+    ],
+)
+def test_any_client_notices_an_undeclared_response(
+    received_responses, request_line, status, headers, code, difference
+):
+    headers = {
+        "X-Content-Type-Options": "nosniff",
+        "Content-Type": MEDIA_TYPE if code else "text/plain",
+        **headers,
+    }
+    response = httpx.Response(status, headers=headers, json={"code": code})
+    transport = httpx.MockTransport(lambda _request: response)
+    with httpx.Client(transport=transport, base_url="http://suite.test") as client:
+        client.request(*request_line.split())
+    found = undeclared(received_responses.pop())
+    assert found.endswith(difference) if difference else found is None
+
+
+def test_every_error_of_a_service_is_declared_by_a_route(document: Schema) -> None:
+    listed = {
+        code
+        for operation in operations_of(document)
+        for response in operation["responses"].values()
+        for code in codes_of(response)
+    }
+    defined = {error.code for error in errors_in("services")}
+    assert defined - listed == NOT_SENT_BY_ROUTES

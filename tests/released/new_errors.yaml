@@ -1,59 +1,25 @@
 # 4xx codes that a released operation did not list, and why no valid request of that release gets them.
 # test_new_errors.py fails for any other. A new rule is not a correction: make it optional instead of listing it here.
 
-sets:
-  matters: &matters [accept_offer, add_note, add_to_assessment, add_to_report, answer_allegations, answer_dispute, ask_for_time,
-    ask_reporter, assign_case_officer, challenge_officer, close_inspection, confirm_entries, consent_to_mediation, correct_result,
-    decide_case, discontinue_case, end_dispute, erase_document, extend_case, extend_dispute, file_assessment, file_dispute,
-    file_report, join_cases, join_report, make_findings, make_offer, object_to_screening, open_case_from_report, open_inspection,
-    open_violation_case, publish_result, reconsider_case, record_hearing, record_session, refuse_mediation, refuse_mediator,
-    refuse_offer, refuse_report, refuse_time, reject_challenge, request_reconsideration, return_assessment, return_case,
-    review_assessment, serve_allegations, take_mediation, upload_document, withdraw_from_dispute, withdraw_report]
-
 reasons:
-  - reason: >-
-      The releases had these errors too, but listed them by hand. The lists now come from the code that a route can reach, which
-      all actions on a matter share.
-    codes:
-      condition_missing: *matters
-      deadline_not_running: *matters
-      done_before: *matters
-      effect_too_early: *matters
-      entries_unconfirmed: *matters
-      findings_incomplete: *matters
-      hearing_term_runs: *matters
-      heavier_outcome: *matters
-      membership_unclear: *matters
-      not_heard_yet: *matters
-      not_served: *matters
-      term_over: *matters
-
   - reason: >-
       The releases had these errors too, but did not list them for these operations, which share code with the ones that did.
     codes:
-      changes_not_applicable: [list_collisions]
-      claim_code_not_valid: [release_claim_codes]
-      claimed_by_issuer: [release_claim_codes]
-      edition_unknown: [confirm_ending, reverse_ending]
+      condition_missing: [reconsider_case]
+      effect_too_early: [reconsider_case]
+      findings_incomplete: [decide_case, reconsider_case]
+      hearing_term_runs: [reconsider_case]
       ending_not_in_effect: [confirm_ending]
-      has_another_capacity: [declare_recusal]
-      identifier_not_valid: [list_import_rows]
       mandate_term_not_valid: [release_claim_codes]
       member_not_named: [list_proposals]
-      not_allowed_now: [file_assessment, file_dispute, file_report, issue_interpretation, name_initiating_units, open_inspection,
-        open_violation_case, upload_document]
+      not_allowed_now: [issue_interpretation, name_initiating_units]
       not_found: [file_oversight_report]
-      not_member: [approve_application]
       not_the_legal_representative: [release_claim_codes]
-      not_the_organs_proposal: [retract_support]
-      nothing_changed: [appoint_representative, claim_membership]
       particulars_back_dated: [appoint_representative, claim_membership]
-      particulars_not_valid: [appoint_representative, claim_membership, list_import_rows]
+      particulars_not_valid: [appoint_representative, claim_membership]
       role_missing: [list_members]
       scopes_not_of_kind: [release_claim_codes]
       subject_has_mandate: [release_claim_codes]
-      version_unknown: [import_text, promulgate_proposal]
-      wrong_capacity: [upload_document]
 
   - reason: >-
       All releases had this rate limit, and all operations now list it.
@@ -82,10 +48,10 @@ reasons:
       Needs a state that only a new operation or value creates: a case that waits, a blocked circular, a person from outside, or a
       system that may read for its unit.
     codes:
-      case_waits: *matters
-      waits_too_long: [extend_case, extend_dispute]
+      case_waits: [correct_result, decide_case, discontinue_case, erase_document, join_cases, publish_result, reconsider_case]
+      waits_too_long: [extend_case]
       content_blocked: [download_circular_document, read_original]
-      outsiders_only_judge: [assign_case_officer, take_mediation]
+      outsiders_only_judge: [assign_case_officer]
       no_mandate: [accept_offer, add_note, add_to_assessment, add_to_report, answer_allegations, answer_dispute, ask_for_time,
         ask_reporter, assign_case_officer, challenge_officer, close_inspection, confirm_entries, consent_to_mediation,
         correct_result, decide_case, discontinue_case, end_amendments_calendar, end_cases_calendar, end_dispute,
@@ -124,21 +90,19 @@ reasons:
       Corrects a wrong result: an officer decided about a unit that the officer represents, or judged a case after acting in it
       (Art. 21 to 23).
     codes:
-      officer_is_concerned: [appoint_representative, approve_application, change_particulars, claim_membership,
-        confirm_correction, confirm_ending, correct_entry, dissolve_member, import_text, issue_interpretation, merge_member,
-        object_to_ending, record_withdrawal, release_claim_codes, remove_representative, retract_dissolution, retract_merger,
-        retract_recorded_withdrawal, retract_withdrawal, reverse_ending, revoke_representative, withdraw, withdraw_correction]
+      officer_is_concerned: [approve_application, confirm_correction, confirm_ending, import_text, issue_interpretation,
+        release_claim_codes, revoke_representative]
       represents_unit: [assign_case_officer, take_mediation]
-      took_part: *matters
+      took_part: [assign_case_officer, decide_case, reconsider_case]
 
   - reason: >-
       Corrects a wrong result: a decision on something that the respondent was not heard on, under a repealed provision, or about
       a case that has no decision (Art. 22, 23).
     codes:
-      not_heard_on_this: *matters
+      not_heard_on_this: [decide_case]
       provision_repealed: [make_findings, open_case_from_report, open_inspection, open_violation_case, reconsider_case,
         serve_allegations]
-      not_decided: *matters
+      not_decided: [request_reconsideration]
 
   - reason: >-
       Corrects a wrong result: a registrar undid an expulsion, which only its case can do (Art. 23).
@@ -160,7 +124,9 @@ reasons:
       Corrected in 1e62f0d: a text revealed who had reported, or a deadline was already over, or outside the limits of the
       rulebook.
     codes:
-      names_secret_unit: *matters
+      names_secret_unit: [assign_case_officer, confirm_entries, correct_result, decide_case, erase_document, extend_case,
+        file_report, join_report, make_findings, open_case_from_report, publish_result, reconsider_case, record_hearing,
+        refuse_report, reject_challenge, serve_allegations]
       acknowledge_by_too_early: [issue_circular, schedule_circular]
       last_day_over: [open_inspection]
       term_too_short: [issue_interpretation]

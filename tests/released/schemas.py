@@ -102,6 +102,9 @@ class Comparison:
             default, default_now = before[name].get("default"), after[name].get("default")
             if default != default_now and not self.gets and name not in needed:
                 yield f"{path}{name}: the default was {default} and is {default_now}"
+        yield from self._other_fields(old, new, path)
+
+    def _other_fields(self, old: Schema, new: Schema, path: str) -> Iterator[str]:
         others, others_now = (part.get("additionalProperties", True) for part in (old, new))
         if others_now is False and (isinstance(others, Mapping) or (others and not self.gets)):
             yield f"{path}* is gone"

@@ -14,23 +14,17 @@ from deploy.cli import app
 from deploy.declared import services
 from shared.contracts.asyncapi import EVENTS_EXCHANGE
 from shared.contracts.base import Envelope
+from shared.http.problems import status_of
 from shared.kernel.addresses import ADDRESS
 from shared.service import Service
 from tests.contract.freeze import SCHEMAS
 from tests.released.documents import breaks
 from tests.released.schemas import Comparison
 from tests.released.surface import FOLDER, RELEASES, surface, surface_breaks
+from tests.released.test_new_errors import CODE
 from tests.support.documented import openapi_documents
 
-NEVER_SENT = (
-    ("GET /v1/proposals/{proposal_id}/supports: response 404", "provision_unknown"),
-    ("DELETE /v1/members/{member_id}/dissolution: response 409", "no_withdrawal_pending"),
-    ("DELETE /v1/members/{member_id}/merger: response 409", "no_dissolution_pending"),
-    ("DELETE /v1/members/{member_id}/merger: response 409", "no_withdrawal_pending"),
-    ("DELETE /v1/members/{member_id}/withdrawal: response 409", "no_dissolution_pending"),
-)
 KNOWN = {
-    **{f'{place}.code is never "{code}"': "Listed by mistake." for place, code in NEVER_SENT},
     "docker-compose.yml: GONGYUE_PORT: the default was 8000 and is 127.0.0.1:8000": "Plain HTTP was"
     " open to the network. A proxy on another machine needs GONGYUE_PORT=8000.",
     "settings: GONGYUE_TOKEN_SECONDS: the default was 5400 and is 5700": "Accepts more: tokens of Entra ID live for up to 95"
@@ -52,29 +46,31 @@ ACCEPTS_MORE = f"pattern was ^(ch|art|anx)_{_NUMBER}$|^(art|anx)_{_NUMBER}_{_NUM
 _RELEASED_ADDRESS = "contact_email: pattern was ^[A-Za-z0-9_][A-Za-z0-9_%+'-]*("
 """Addresses such as ``r&d@unit.example`` are accepted too."""
 
-SENT_BY = {
-    "condition_missing": "decision",
-    "deadline_not_running": "extension extension-request",
-    "done_before": "assessments challenge extension-request mediation-consent objection reconsideration-request",
-    "effect_too_early": "decision",
-    "entries_unconfirmed": "decision",
-    "findings_incomplete": "findings",
-    "hearing_term_runs": "decision",
-    "heavier_outcome": "reconsideration",
-    "membership_unclear": "reconsideration",
-    "not_heard_yet": "findings decision reconsideration",
-    "not_served": "challenge decision extension-request findings reconsideration response",
-}
-"""The only actions that send these codes. The release listed them for other actions by mistake."""
+_LOST_ERROR = re.compile(r'\w+ /\S+: response 4\d\d( is gone|\.code is never "\w+")')
+"""The releases listed many errors that an operation never sent. An error that it does send cannot be dropped: every test checks
+the responses that it receives against the declarations."""
 
-_NEVER_SENT = re.compile(r'POST /v1/\S+/(\S+): response \d+\.code is never "(\w+)"')
+NEVER_SENT_HEADERS = {
+    "POST /v1/convention/imports: response 201.header ETag is gone",
+    "POST /v1/convention/translations: response 201.header ETag is gone",
+    "POST /v1/convention/translations: response 201.header Location is gone",
+    "POST /v1/documents: response 201.header ETag is gone",
+    "POST /v1/founding: response 201.header ETag is gone",
+    "POST /v1/founding: response 201.header Location is gone",
+    "POST /v1/founding/publication: response 200.header ETag is gone",
+    "POST /v1/founding/signatures: response 200.header ETag is gone",
+    "POST /v1/inbox/{notice_id}/acknowledgement: response 200.header ETag is gone",
+    "POST /v1/inbox/{notice_id}/read: response 200.header ETag is gone",
+    "POST /v1/interpretations: response 201.header ETag is gone",
+    "PUT /v1/inbox/{notice_id}/reply: response 200.header ETag is gone",
+    "PUT /v1/proposals/{proposal_id}/vote: response 200.header ETag is gone",
+}
 
 
 def is_known(sentence: str) -> bool:
     """True if this difference may stay."""
-    never = _NEVER_SENT.fullmatch(sentence)
-    if never and never[2] in SENT_BY:
-        return never[1] not in SENT_BY[never[2]].split()
+    if _LOST_ERROR.fullmatch(sentence) or sentence in NEVER_SENT_HEADERS:
+        return True
     accepts_more = sentence.endswith(ACCEPTS_MORE) or (
         _RELEASED_ADDRESS in sentence and sentence.endswith(f" and is ^{ADDRESS}$")
     )
@@ -102,6 +98,22 @@ def test_clients_of_the_released_api_work(service: Service) -> None:
     for commit in RELEASES:
         file = FOLDER / commit / f"openapi-{service.name}.json"
         check(breaks(json.loads(file.read_text(encoding="utf-8")), today))
+
+
+@pytest.mark.parametrize("service", services(), ids=lambda service: service.name)
+def test_released_error_codes_exist_with_their_status(service: Service) -> None:
+    today = {(str(status_of(error)), error.code) for error in service.all_refusals()}
+    for commit in RELEASES:
+        document = json.loads((FOLDER / commit / f"openapi-{service.name}.json").read_bytes())
+        released = {
+            (status, code)
+            for operations in document["paths"].values()
+            for operation in operations.values()
+            for status, response in operation["responses"].items()
+            for code in CODE.findall(response["description"])
+        }
+        assert released
+        assert released - today == set()
 
 
 @each_release

@@ -13,7 +13,7 @@ from shared.kernel.actor import Role
 from shared.messaging.bus import Bus
 from shared.service import ALL_PARTS, Part, Service, create_app
 from shared.settings import SuiteSettings
-from tests.support.documented import check_documented
+from tests.support.documented import check_allowed_actions
 
 ISSUER = "https://issuer.test"
 SUITE = SuiteSettings(
@@ -62,7 +62,7 @@ async def running(
                 transport=httpx.ASGITransport(app=app, raise_app_exceptions=False),
                 base_url="http://suite.test",
                 timeout=30,
-                event_hooks={"response": [check_documented([app])]},
+                event_hooks={"response": [check_allowed_actions([app])]},
             )
         )
         yield RunningApp(app, http)

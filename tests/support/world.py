@@ -34,7 +34,7 @@ from shared.messaging.memory import MemoryBus
 from shared.service import ALL_PARTS, Part, Service, create_app
 from shared.settings import ServiceSettings, SuiteSettings
 from tests.support import suite
-from tests.support.documented import check_documented
+from tests.support.documented import check_allowed_actions
 from tests.support.events import add_dead_event
 from tests.support.eventually import eventually
 from tests.support.founding import found_convention
@@ -366,7 +366,7 @@ async def running_world(
                 transport=httpx.ASGITransport(app=host, raise_app_exceptions=False),
                 base_url=SUITE.public_url,
                 timeout=30,
-                event_hooks={"response": [check_documented(apps)]},
+                event_hooks={"response": [check_allowed_actions(apps)]},
             )
         )
         systems = await stack.enter_async_context(receiving(confirming))

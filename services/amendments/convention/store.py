@@ -16,8 +16,12 @@ from sqlalchemy import Date, Integer, Row, Select, bindparam, case, exists, func
 from services.amendments.convention.domain.changes import Base
 from services.amendments.convention.domain.interpretation import Interpretation
 from services.amendments.convention.domain.provision import ConventionText, Translation
-from services.amendments.convention.domain.version import BUNDLED, Version, VersionHead, law_on
-from services.amendments.convention.errors import ConventionNotImported, VersionUnknown
+from services.amendments.convention.domain.version import BUNDLED, Version, VersionHead
+from services.amendments.convention.errors import (
+    ConventionNotImported,
+    NotYetInForce,
+    VersionUnknown,
+)
 from services.amendments.convention.tables import interpretations, translations, versions
 from shared.contracts.amendments import ConventionDescribed, ConventionPromulgated
 from shared.db.base import ValueJson
@@ -47,8 +51,16 @@ ALL_VERSIONS = paginated(
 )
 
 
-async def lock_convention(work: Work) -> Row[Any]:
-    """Lock the convention until the end of the transaction. Returns its row with ``id`` and ``rulebook_id``.
+@dataclass(frozen=True, slots=True)
+class LockedConvention:
+    """The ids under which the events of the convention and of its rulebook are published."""
+
+    id: str
+    rulebook_id: str
+
+
+async def lock_convention(work: Work) -> LockedConvention:
+    """Lock the convention until the end of the transaction.
 
     The clock is read after the lock, so that later changes have later instants.
     """
@@ -60,11 +72,11 @@ async def lock_convention(work: Work) -> Row[Any]:
         rulebook_id=new_id("rbk"),
     )
     # During an upgrade, processes of earlier releases keep their responses until `revision` changes.
-    locked: Row[Any] = await work.row("""
-        UPDATE convention SET revision = revision + 1 RETURNING id, rulebook_id, revision, is_applied
+    locked = await work.one("""
+        UPDATE convention SET revision = revision + 1 RETURNING id, rulebook_id
         """)
     await work.read_clock()
-    return locked
+    return from_row(LockedConvention, locked)
 
 
 _ALL = select(versions).order_by(versions.c.number)
@@ -126,7 +138,7 @@ async def get_version_in_force(reading: Reading, on: date | None = None) -> Vers
     """The version in force on a day, by default today. Raises NotYetInForce."""
     row = await reading.row(_IN_FORCE, on=on)
     if row is None:
-        law_on((), date.min)
+        raise NotYetInForce
     return from_row(Version, row)
 
 
@@ -213,11 +225,14 @@ async def set_reminder(work: Work, number: int, at: datetime | None) -> None:
     )
 
 
-async def to_remind(work: Work) -> Sequence[Any]:
+async def to_remind(work: Work) -> list[tuple[int, date]]:
     """The ``number`` and ``in_force_on`` of the versions whose reminder is due."""
-    return await work.rows(
-        "SELECT number, in_force_on FROM versions WHERE remind_at <= :now ORDER BY number"
-    )
+    return [
+        (row.number, row.in_force_on)
+        for row in await work.rows(
+            "SELECT number, in_force_on FROM versions WHERE remind_at <= :now ORDER BY number"
+        )
+    ]
 
 
 async def next_reminder(work: Work) -> datetime | None:
@@ -272,7 +287,7 @@ def listed(*, of_provision: bool) -> Select[Any]:
 _INTERPRETATION = _INTERPRETATIONS.where(interpretations.c.id == bindparam("id"))
 
 
-async def read_interpretation(reading: Reading, interpretation_id: str) -> Any:
+async def read_interpretation(reading: Reading, interpretation_id: str) -> Row[Any]:
     """The row of one interpretation, with ``stale_since``. Raises NotFound."""
     row = await reading.row(_INTERPRETATION, id=interpretation_id)
     if row is None:
@@ -297,7 +312,7 @@ _HOLDING = _INTERPRETATIONS.where(
 ).order_by(interpretations.c.number)
 
 
-async def holding_interpretations(reading: Reading) -> Any:
+async def holding_interpretations(reading: Reading) -> Sequence[Row[Any]]:
     """The rows of all interpretations that are valid now or will be.
 
     A superseded interpretation is valid until the new one takes effect.

@@ -9,6 +9,12 @@ from fastapi.responses import StreamingResponse
 from pydantic import Field
 
 from services.amendments.convention.domain.changes import apply
+from services.amendments.convention.errors import (
+    BackDated,
+    ChangesNotApplicable,
+    ConventionNotImported,
+    InForceTooLate,
+)
 from services.amendments.convention.schemas.parts import PROPOSAL_ID
 from services.amendments.convention.schemas.texts import RedlineOut
 from services.amendments.convention.store import get_version
@@ -18,7 +24,24 @@ from services.amendments.proposals.domain.entry_record import entry_record
 from services.amendments.proposals.domain.lifecycle import ProposalAction, ProposalStatus
 from services.amendments.proposals.domain.proposal import Proposal
 from services.amendments.proposals.domain.vote import Choice
-from services.amendments.proposals.errors import OfficerVotes, ProposerPromulgates
+from services.amendments.proposals.errors import (
+    AnnexNumberTaken,
+    BaseOutdated,
+    ExtensionNotLater,
+    ExtensionTooLong,
+    NotOnTheRoll,
+    NotSupporting,
+    NotTheOrgansProposal,
+    NotYourProposal,
+    OfficerVotes,
+    OtherProposalFirst,
+    ProposerExtends,
+    ProposerPromulgates,
+    RosterNotReady,
+    VoterExtends,
+    VotingClosed,
+    VotingNotOpen,
+)
 from services.amendments.proposals.schemas.proposals import (
     ExtendBallot,
     Promulgate,
@@ -32,6 +55,7 @@ from services.amendments.proposals.store import views
 from services.amendments.proposals.store.proposals import get_proposal
 from services.amendments.proposals.store.rivals import rivals_of
 from services.amendments.proposals.store.views import BALLOTS_OF_UNIT
+from services.amendments.proposals.store.votes import get_votes
 from services.amendments.proposals.usecases import ballots, proposals, votes
 from services.amendments.proposals.usecases.promulgations import promulgate
 from services.amendments.proposals.usecases.records import record_head, record_pieces
@@ -41,6 +65,7 @@ from shared.db.rows import from_row
 from shared.db.rulebooks import find_rulebook
 from shared.http.access import Access, MemberNotNamed, NoMandate, RepresentedNow, role
 from shared.http.bodies import LARGE_JSON
+from shared.http.declarations import declares
 from shared.http.dependencies import CurrentActor, id_path
 from shared.http.etags import IfMatch, RequiredIfMatch
 from shared.http.group_commit import BatchAccess, GroupCommits, mandates_in_batch
@@ -50,6 +75,7 @@ from shared.http.views import LONG_AGO, URL, SubjectOut, View, shown
 from shared.http.withheld import WithheldOut, leads_to
 from shared.kernel.actor import READS_ALL, Former, Role, Scope, subject_of
 from shared.kernel.errors import NotFound
+from shared.kernel.lifecycle import NotAllowedNow
 
 READERS = Access(
     roles=frozenset({Role.SECRETARY, Role.BALLOT_OFFICER, Role.AUTHORITY}),
@@ -135,6 +161,16 @@ async def _database(request: Request) -> Database:
     tags=[PROPOSING],
     openapi_extra=leads_to(ProposerPromulgates(), Role.SECRETARY),
 )
+@declares(
+    AnnexNumberTaken,
+    BackDated,
+    BaseOutdated,
+    ChangesNotApplicable,
+    ConventionNotImported,
+    InForceTooLate,
+    etag=True,
+    location=True,
+)
 async def submit_proposal(body: SubmitProposal, desk: CurrentProposalsDesk) -> ProposalOut:
     """The secretary proposes for the organ, a representative for a member.
 
@@ -149,6 +185,7 @@ async def submit_proposal(body: SubmitProposal, desk: CurrentProposalsDesk) -> P
 
 
 @router.get("", dependencies=[Depends(EVERYONE)], summary="Proposals", tags=[READING])
+@declares(MemberNotNamed)
 async def list_proposals(
     desk: CurrentProposalsDesk,
     pager: CurrentPager,
@@ -179,6 +216,7 @@ async def list_proposals(
 @router.get(
     "/{proposal_id}", dependencies=[Depends(EVERYONE)], summary="A proposal", tags=[READING]
 )
+@declares(NotFound)
 async def read_proposal(proposal_id: ProposalId, desk: CurrentProposalsDesk) -> ProposalOut:
     """The proposal with its ballot. Nothing about the votes is shown before the ballot closes."""
     return await desk.proposal(proposal_id)
@@ -190,6 +228,7 @@ async def read_proposal(proposal_id: ProposalId, desk: CurrentProposalsDesk) -> 
     summary="The changes in a proposal, word by word",
     tags=[READING],
 )
+@declares(NotFound)
 async def read_proposal_redline(proposal_id: ProposalId, desk: CurrentProposalsDesk) -> RedlineOut:
     """The proposed text compared with the version on which the proposal is based."""
     proposal = from_row(Proposal, await desk.row(proposal_id))
@@ -244,6 +283,7 @@ async def list_supporters(
     summary="Support a proposal",
     tags=[PROPOSING],
 )
+@declares(NotAllowedNow, etag=True)
 async def support_proposal(proposal_id: ProposalId, desk: CurrentProposalsDesk) -> ProposalOut:
     """You support the proposal for your unit. As soon as there are enough supporters, the ballot is called."""
     await proposals.support_proposal(desk.work, proposal_id, desk.actor)
@@ -256,6 +296,7 @@ async def support_proposal(proposal_id: ProposalId, desk: CurrentProposalsDesk) 
     summary="Take back your support",
     tags=[PROPOSING],
 )
+@declares(NotAllowedNow, NotSupporting, etag=True)
 async def retract_support(proposal_id: ProposalId, desk: CurrentProposalsDesk) -> ProposalOut:
     """Possible until the ballot is called. If no supporter is left, the proposal is `withdrawn` for good."""
     await proposals.retract_support(desk.work, proposal_id, desk.actor)
@@ -268,6 +309,7 @@ async def retract_support(proposal_id: ProposalId, desk: CurrentProposalsDesk) -
     summary="Withdraw a proposal of the organ",
     tags=[PROPOSING],
 )
+@declares(NotAllowedNow, NotTheOrgansProposal, etag=True)
 async def withdraw_proposal(
     proposal_id: ProposalId, expected: IfMatch, desk: CurrentProposalsDesk
 ) -> ProposalOut:
@@ -282,6 +324,7 @@ async def withdraw_proposal(
     summary="Withdraw a proposal of your unit",
     tags=[PROPOSING],
 )
+@declares(NotAllowedNow, NotYourProposal, etag=True)
 async def abandon_proposal(proposal_id: ProposalId, desk: CurrentProposalsDesk) -> ProposalOut:
     """Possible until the ballot is called, also if other units support it. The proposal is then `withdrawn` for good."""
     await proposals.abandon_proposal(desk.work, proposal_id, desk.actor)
@@ -294,6 +337,9 @@ async def abandon_proposal(proposal_id: ProposalId, desk: CurrentProposalsDesk) 
     summary="Extend a ballot",
     tags=[VOTING],
     openapi_extra=leads_to(OfficerVotes(), Role.BALLOT_OFFICER),
+)
+@declares(
+    ExtensionNotLater, ExtensionTooLong, NotAllowedNow, ProposerExtends, VoterExtends, etag=True
 )
 async def extend_ballot(
     proposal_id: ProposalId,
@@ -316,12 +362,13 @@ async def extend_ballot(
 )
 async def list_own_votes(proposal_id: ProposalId, desk: CurrentProposalsDesk) -> OwnVotesOut:
     """All votes of your unit with their receipts, newest first. The response is 404 if your unit has not voted."""
-    return OwnVotesOut.of_all(await votes.own_votes(desk.reading, proposal_id, desk.actor))
+    return OwnVotesOut.of_all(await get_votes(desk.reading, proposal_id, desk.own_member))
 
 
 @votes_router.put(
     "/{proposal_id}/vote", summary="Vote", tags=[VOTING], dependencies=[Depends(VOTERS)]
 )
+@declares(NotOnTheRoll, OfficerVotes, RosterNotReady, VotingClosed, VotingNotOpen)
 async def cast_vote(
     commits: GroupCommits,
     actor: CurrentActor,
@@ -359,6 +406,7 @@ async def cast_vote(
         },
     },
 )
+@declares(NotFound)
 async def read_record(
     proposal_id: ProposalId,
     desk: CurrentProposalsDesk,
@@ -381,6 +429,16 @@ async def read_record(
     dependencies=[Depends(SECRETARY)],
     summary="Promulgate an adopted amendment",
     tags=[PROPOSING],
+)
+@declares(
+    BackDated,
+    ChangesNotApplicable,
+    ConventionNotImported,
+    InForceTooLate,
+    NotAllowedNow,
+    OtherProposalFirst,
+    ProposerPromulgates,
+    etag=True,
 )
 async def promulgate_proposal(
     proposal_id: ProposalId,

@@ -5,13 +5,25 @@ from typing import Annotated
 from fastapi import APIRouter, Depends, Query, Response
 
 from services.amendments.convention.api import SECRETARY
+from services.amendments.convention.errors import (
+    ChangesNotApplicable,
+    ConventionNotImported,
+    DatesOutOfOrder,
+    ProvisionUnknown,
+)
 from services.amendments.convention.schemas.texts import Translate, TranslationOut
 from services.amendments.convention.store import ALL_TRANSLATIONS
 from services.amendments.desk import CurrentDesk
 from services.amendments.text_import import usecases
+from services.amendments.text_import.errors import (
+    ConventionInUse,
+    PublishedTextUnreadable,
+    TranslationNotPossible,
+)
 from services.amendments.text_import.schemas import ImportedOut, ImportText
 from shared.http.access import PUBLIC_ACCESS
 from shared.http.bodies import LARGE_JSON
+from shared.http.declarations import declares
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import WorkRoute
 
@@ -28,6 +40,14 @@ router = APIRouter(
     dependencies=[Depends(SECRETARY)],
     status_code=201,
     summary="Import the published text",
+)
+@declares(
+    ChangesNotApplicable,
+    ConventionInUse,
+    DatesOutOfOrder,
+    PublishedTextUnreadable,
+    location=True,
+    approval=True,
 )
 async def import_text(
     body: ImportText,
@@ -65,6 +85,7 @@ async def list_translations(desk: CurrentDesk, pager: CurrentPager) -> Page[Tran
     status_code=201,
     summary="Change the translation of a provision",
 )
+@declares(ConventionNotImported, ProvisionUnknown, TranslationNotPossible)
 async def translate(body: Translate, desk: CurrentDesk) -> TranslationOut:
     """This needs no ballot, because the English text is not legally binding.
 

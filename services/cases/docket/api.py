@@ -18,10 +18,11 @@ from services.cases.docket.domain.document import MOST_BYTES
 from services.cases.docket.domain.expulsion import proposed_day
 from services.cases.docket.domain.lifecycle import Action, Capacity, Procedure, procedure_of
 from services.cases.docket.domain.matter import Matter
-from services.cases.docket.errors import DocumentErased
+from services.cases.docket.errors import CaseWaits, DocumentErased, NamesSecretUnit, WrongCapacity
 from services.cases.docket.schemas.bodies import EraseDocument, Statement
 from services.cases.docket.schemas.documents import DocumentOut
 from services.cases.docket.schemas.views import EntryOut, MatterOut
+from services.cases.docket.store.documents import get_document
 from services.cases.docket.store.views import kind_of, read_matter, visible_docket, visible_matters
 from services.cases.docket.store.visibility import BY_ROLE, CallerTraits, caller
 from services.cases.docket.tables import document_chunks
@@ -33,6 +34,7 @@ from shared.db.officers import copy_of
 from shared.db.rulebooks import find_rulebook
 from shared.http.access import MEMBER_HEADER, NO_MEMBER, Access
 from shared.http.bodies import BodyRule, CurrentUpload
+from shared.http.declarations import declares
 from shared.http.dependencies import CurrentReading, id_path
 from shared.http.desk import Desk
 from shared.http.files import FILE_BODY, FILE_RESPONSE, download
@@ -60,7 +62,7 @@ class OrFromOutside(Access):
             is_admitted = False
         if actor.member_id is None and not actor.has(*BY_ROLE):
             named = await copy_of(reading, subject_of(actor))
-            actor = replace(actor, only_case=named and named.only_case)
+            actor = replace(actor, only_case=named.only_case if named else None)
         if not is_admitted and actor.only_case is None:
             raise NotFound
         request.state.actor = actor
@@ -304,9 +306,10 @@ async def upload_document(
     response_class=Response,
     responses=FILE_RESPONSE,
 )
+@declares(DocumentErased)
 async def download_document(id: DocumentId, desk: CurrentDesk, request: Request) -> Response:
     """For the uploader, and for everyone who can see an entry with this document. The file name is its title there."""
-    row = await documents.read_document(desk.reading, id, desk.actor)
+    row = await get_document(desk.reading, id, desk.actor)
     if row.erased_at is not None:
         raise DocumentErased(sha256=row.sha256, reason=row.erased_because)
     database = request.app.state.database
@@ -314,6 +317,7 @@ async def download_document(id: DocumentId, desk: CurrentDesk, request: Request)
 
 
 @router.post("/{id}/erasure", summary="Erase a document")
+@declares(CaseWaits, NamesSecretUnit, WrongCapacity)
 async def erase_document(id: DocumentId, body: EraseDocument, desk: CurrentDesk) -> DocumentOut:
     """For case officers, for example at the request of a third person. The checksum and the reason are kept.
 

@@ -1,6 +1,7 @@
 """API errors about actions on matters and about documents."""
 
 from shared.kernel.errors import Conflict, Forbidden, Invalid
+from shared.kernel.lifecycle import NotAllowedNow
 from shared.kernel.text import Text
 
 
@@ -288,3 +289,13 @@ class DayUnknown(Invalid):
     zh = "您可以看到的记录中没有该约定事项。可选的事项见 ``watched_days``。"
     title = Text("没有该约定事项", "The case history has no such line")
     places = ("/watched_day",)
+
+
+ACTION_ERRORS = (WrongCapacity, NotAllowedNow)
+"""The errors of every action on an existing matter."""
+
+DOCUMENT_ERRORS = (DocumentNotYours, DocumentOfDispute)
+"""The errors of every request that files documents."""
+
+STATEMENT_ERRORS = (*ACTION_ERRORS, *DOCUMENT_ERRORS)
+"""The errors of an action that can file documents."""

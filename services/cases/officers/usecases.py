@@ -9,6 +9,8 @@ from dataclasses import replace
 from hashlib import sha256
 from typing import Any, Literal, TypeVar
 
+from sqlalchemy import Row
+
 from services.cases.docket.domain.acts import Takeover
 from services.cases.docket.domain.allowed_actions import Steps
 from services.cases.docket.domain.lifecycle import (
@@ -46,7 +48,7 @@ from services.cases.officers.store import (
 )
 from shared.contracts.cases import ColleagueSteppedIn, OutsiderAwaited, WorkReturned
 from shared.contracts.membership import OfficerChanged
-from shared.db.officers import copy_of, keep_officer
+from shared.db.officers import OfficerCopy, copy_of, get_copy, keep_officer
 from shared.db.transaction import Work
 from shared.kernel.actor import Actor, Role, Subject, subject_of
 from shared.kernel.addresses import is_mail_address
@@ -63,7 +65,7 @@ async def follow_officer(work: Work, event: OfficerChanged) -> None:
     subject = Subject(event.subject_issuer, event.subject_sub)
     before = await copy_of(work, subject)
     await keep_officer(work, event)
-    after = await copy_of(work, subject)
+    after = await get_copy(work, subject)
     lost = set[str]()
     if before is not None and before.roles is not None and after.roles is not None:
         lost = set(before.roles) - set(after.roles)
@@ -79,7 +81,7 @@ async def follow_officer(work: Work, event: OfficerChanged) -> None:
             await work.announce(WorkReturned(occasion=f"{role}_{work.event_id}", role=role))
 
 
-def may_handle(matter_id: str, officer: Any) -> bool:
+def may_handle(matter_id: str, officer: OfficerCopy) -> bool:
     """True if a person in the copy of the officers can work on the matter."""
     return matter_id == officer.only_case or _role_for(matter_id) in (officer.roles or ())
 
@@ -118,7 +120,7 @@ OTHER_SIDE = {
 }
 
 
-async def declare_conflict(work: Work, actor: Actor, unit: str, reason: str) -> Any:
+async def declare_conflict(work: Work, actor: Actor, unit: str, reason: str) -> Row[Any]:
     """Hide every file that involves ``unit`` from the calling officer or mediator.
 
     Other mediators can then take over the person's mediations.
@@ -140,10 +142,10 @@ async def take_conflict_back(work: Work, actor: Actor, recusal_id: str, because:
     it when the person takes on a case of this unit.
     """
     subject = subject_of(actor)
-    recusal = await take_back(work, subject, recusal_id, because)
-    if recusal is None:
+    since = await take_back(work, subject, recusal_id, because)
+    if since is None:
         raise NotFound
-    for matter_id in await matters_left_at(work, subject, recusal.since):
+    for matter_id in await matters_left_at(work, subject, since):
         matter = await lock_matter(work, matter_id)
         (before,) = (p for p in matter.participants if p.holder == str(subject))
         is_over = matter.procedure.is_final(matter.status)

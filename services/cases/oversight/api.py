@@ -10,7 +10,7 @@ from fastapi import APIRouter, Depends, Path, Query
 
 from services.cases.docket.api import CurrentDesk
 from services.cases.oversight import usecases
-from services.cases.oversight.errors import NoAuthorityKey
+from services.cases.oversight.errors import NoAuthorityKey, NotPadded
 from services.cases.oversight.schemas import (
     AnswerOut,
     AnswerOversightReport,
@@ -25,9 +25,11 @@ from services.cases.oversight.store import reports_by_answer
 from services.cases.sealing import Sealer
 from shared.http.access import PUBLIC_ACCESS, role
 from shared.http.bodies import LARGE_JSON
+from shared.http.declarations import declares
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import WorkRoute
 from shared.kernel.actor import Role
+from shared.kernel.errors import NotFound
 from shared.kernel.ids import id_pattern
 
 AUTHORITY = role(Role.AUTHORITY)
@@ -42,6 +44,7 @@ router = APIRouter(
 
 
 @router.get("/key", dependencies=[Depends(PUBLIC_ACCESS)], summary="Read the public keys")
+@declares(NoAuthorityKey)
 async def read_oversight_keys(desk: CurrentDesk) -> OversightKeysOut:
     """The authority also publishes its key. Compare the two before you send a report.
 
@@ -58,6 +61,7 @@ async def read_oversight_keys(desk: CurrentDesk) -> OversightKeysOut:
 @router.post(
     "", dependencies=[Depends(PUBLIC_ACCESS)], status_code=201, summary="Complain about the organ"
 )
+@declares(NoAuthorityKey, NotFound, NotPadded)
 async def file_oversight_report(body: FileOversightReport, desk: CurrentDesk) -> FiledOut:
     """Only the supervising authority can read the report. The service stores the hour, but not who sent it.
 
@@ -77,6 +81,7 @@ async def file_oversight_report(body: FileOversightReport, desk: CurrentDesk) ->
 @router.post(
     "/follow-up", dependencies=[Depends(PUBLIC_ACCESS)], summary="Read the authority's answers"
 )
+@declares(NotFound)
 async def read_oversight_answers(body: FollowUp, desk: CurrentDesk) -> Page[AnswerOut]:
     """All answers, on one page. An empty page means that the report was delivered and has no answer yet."""
     answers = await usecases.read_answers(desk.work, desk.settings.sealer, body.code)
@@ -100,6 +105,7 @@ async def list_oversight_reports(
 @router.post(
     "/{id}/answer", dependencies=[Depends(AUTHORITY)], status_code=204, summary="Answer a report"
 )
+@declares(NotPadded)
 async def answer_oversight_report(
     id: Annotated[str, Path(pattern=id_pattern("ovs"), examples=[f"ovs_{'0' * 32}"])],
     body: AnswerOversightReport,

@@ -54,5 +54,4 @@ async def _store(
 ) -> datetime:
     if not is_padded(message.sealed):
         raise NotPadded
-    hour: datetime = await store.add_message(work, message, authority_key, answers=answers)
-    return hour
+    return await store.add_message(work, message, authority_key, answers=answers)

@@ -12,6 +12,19 @@ from services.membership.applications.domain.allowed_actions import (
     withheld_on_application,
 )
 from services.membership.applications.domain.application import MOST_BYTES, Application
+from services.membership.applications.errors import (
+    GroundNotLawful,
+    HandledByRepresentative,
+    HandlerDecidedCancellation,
+    HandlerIsParty,
+    MissingItemsUnnamed,
+    NotEntitledToSign,
+    NotTheApplicant,
+    ReasonsMissing,
+    RulesNotAccepted,
+    TooManyApplications,
+    TooManyDocuments,
+)
 from services.membership.applications.schemas import (
     ApplicationOut,
     ApproveApplication,
@@ -31,14 +44,28 @@ from services.membership.applications.tables import application_chunks
 from services.membership.applications.usecases import applications, refusals
 from services.membership.members.api import CurrentDesk, MembershipDesk
 from services.membership.members.domain.lifecycle import ApplicationStatus
+from services.membership.members.errors import NameTaken
 from services.membership.members.schemas import MembershipRecordOut
 from services.membership.register.api import REGISTRAR
 from services.membership.register.domain.member import Member
+from services.membership.register.errors import (
+    AlreadyMember,
+    DayInTheFuture,
+    IdentifierNotValid,
+    MandateTermNotValid,
+    NothingChanged,
+    NotTheLegalRepresentative,
+    ParticularsNotValid,
+    PeriodsWouldOverlap,
+    ScopesNotOfKind,
+    SubjectHasMandate,
+)
 from services.membership.register.store import members
 from shared.db.rows import from_row
 from shared.db.searching import words_of
 from shared.http.access import SIGNED_IN
 from shared.http.bodies import BodyRule, CurrentUpload
+from shared.http.declarations import declares
 from shared.http.dependencies import id_path
 from shared.http.etags import IfMatch, RequiredIfMatch
 from shared.http.files import BYTES, FILE_BODY, FILE_RESPONSE, download, download_headers
@@ -49,7 +76,11 @@ from shared.http.strict import Body, Copied, Line, Prose
 from shared.http.views import BasisOut, SubjectOut, View, sent
 from shared.http.withheld import WithheldOut
 from shared.kernel.actor import Role
+from shared.kernel.errors import NotFound
+from shared.kernel.lifecycle import NotAllowedNow
+from shared.kernel.rulebook import SectorUnknown
 from shared.kernel.terms import civil_day
+from shared.kernel.versions import Outdated
 
 
 class ApplicationsDesk(MembershipDesk):
@@ -122,6 +153,16 @@ ApplicationId = Annotated[str, id_path("app")]
 
 
 @router.post("", dependencies=[Depends(SIGNED_IN)], status_code=201, summary="Apply to accede")
+@declares(
+    AlreadyMember,
+    IdentifierNotValid,
+    MandateTermNotValid,
+    ParticularsNotValid,
+    SectorUnknown,
+    TooManyApplications,
+    etag=True,
+    location=True,
+)
 async def submit_application(
     body: SubmitApplication, desk: CurrentApplicationsDesk
 ) -> ApplicationOut:
@@ -163,6 +204,7 @@ async def list_applications(
 
 
 @router.get("/{application_id}", dependencies=[Depends(SIGNED_IN)], summary="An application")
+@declares(NotFound)
 async def read_application(
     application_id: ApplicationId, desk: CurrentApplicationsDesk
 ) -> ApplicationOut:
@@ -179,6 +221,7 @@ async def read_application(
     dependencies=[Depends(REGISTRAR)],
     summary="Return an application",
 )
+@declares(HandlerDecidedCancellation, HandlerIsParty, MissingItemsUnnamed, NotAllowedNow, etag=True)
 async def return_application(
     application_id: ApplicationId,
     body: ReturnApplication,
@@ -198,6 +241,15 @@ async def return_application(
     "/{application_id}/resubmission",
     dependencies=[Depends(SIGNED_IN)],
     summary="Resubmit a returned application",
+)
+@declares(
+    HandledByRepresentative,
+    NotAllowedNow,
+    NotFound,
+    NotTheApplicant,
+    ParticularsNotValid,
+    SectorUnknown,
+    etag=True,
 )
 async def resubmit_application(
     application_id: ApplicationId,
@@ -224,6 +276,15 @@ async def resubmit_application(
     dependencies=[Depends(SIGNED_IN)],
     summary="Name another legal representative",
 )
+@declares(
+    HandledByRepresentative,
+    NotAllowedNow,
+    NotFound,
+    NotTheApplicant,
+    NothingChanged,
+    ParticularsNotValid,
+    etag=True,
+)
 async def name_successor(
     application_id: ApplicationId,
     body: NameSuccessor,
@@ -244,6 +305,14 @@ async def name_successor(
     dependencies=[Depends(SIGNED_IN)],
     summary="File an entrusted representative's mandate",
 )
+@declares(
+    HandledByRepresentative,
+    MandateTermNotValid,
+    NotAllowedNow,
+    NotFound,
+    NotTheApplicant,
+    etag=True,
+)
 async def file_mandate(
     application_id: ApplicationId,
     body: EntrustedMandateIn,
@@ -261,6 +330,14 @@ async def file_mandate(
     "/{application_id}/approval",
     dependencies=[Depends(REGISTRAR)],
     summary="Approve an application",
+)
+@declares(
+    HandlerDecidedCancellation,
+    HandlerIsParty,
+    NameTaken,
+    RulesNotAccepted,
+    etag=True,
+    approval=True,
 )
 async def approve_application(
     application_id: ApplicationId,
@@ -283,6 +360,14 @@ async def approve_application(
 @router.post(
     "/{application_id}/refusal", dependencies=[Depends(REGISTRAR)], summary="Refuse an application"
 )
+@declares(
+    GroundNotLawful,
+    HandlerDecidedCancellation,
+    HandlerIsParty,
+    NotAllowedNow,
+    ReasonsMissing,
+    etag=True,
+)
 async def refuse_application(
     application_id: ApplicationId,
     body: RefuseApplication,
@@ -300,6 +385,7 @@ async def refuse_application(
 @router.post(
     "/{application_id}/closing", dependencies=[Depends(REGISTRAR)], summary="Close an application"
 )
+@declares(HandlerDecidedCancellation, HandlerIsParty, NotAllowedNow, ReasonsMissing, etag=True)
 async def close_application(
     application_id: ApplicationId,
     body: CloseApplication,
@@ -320,6 +406,19 @@ async def close_application(
     dependencies=[Depends(SIGNED_IN)],
     summary="Sign the instrument of accession",
 )
+@declares(
+    AlreadyMember,
+    DayInTheFuture,
+    MandateTermNotValid,
+    NotAllowedNow,
+    NotEntitledToSign,
+    NotFound,
+    NotTheLegalRepresentative,
+    PeriodsWouldOverlap,
+    ScopesNotOfKind,
+    SubjectHasMandate,
+    etag=True,
+)
 async def sign_instrument(
     application_id: ApplicationId, expected: IfMatch, desk: CurrentApplicationsDesk
 ) -> ApplicationOut:
@@ -334,6 +433,7 @@ async def sign_instrument(
     dependencies=[Depends(SIGNED_IN)],
     summary="Retract an application",
 )
+@declares(NotAllowedNow, NotFound, NotTheApplicant, etag=True)
 async def retract_application(
     application_id: ApplicationId, expected: IfMatch, desk: CurrentApplicationsDesk
 ) -> ApplicationOut:
@@ -376,6 +476,7 @@ class ApplicationDocumentsOut(View):
     openapi_extra=FILE_BODY,
     summary="Add a document to an application",
 )
+@declares(NotAllowedNow, NotFound, NotTheApplicant, Outdated, TooManyDocuments)
 async def add_application_document(
     application_id: ApplicationId,
     upload: CurrentUpload,
@@ -388,6 +489,7 @@ async def add_application_document(
 
 
 @documents_router.get("", summary="An application's documents")
+@declares(NotFound)
 async def list_application_documents(
     application_id: ApplicationId, desk: CurrentDesk
 ) -> ApplicationDocumentsOut:
@@ -407,15 +509,20 @@ async def list_application_documents(
     response_class=Response,
     responses=FILE_RESPONSE,
 )
+@declares(NotFound)
 async def download_application_document(
     application_id: ApplicationId, id: DocumentId, desk: CurrentDesk, request: Request
 ) -> Response:
     """For the parties and the registrar."""
     await store.read_application(desk.reading, application_id, desk.actor)
-    row = await store.get_document(desk.reading, application_id, id)
-    if row.content:
-        return Response(row.content, media_type=BYTES, headers=download_headers(row.title))
-    return download(request.app.state.database, application_chunks, id, row.size, row.title)
+    document = await store.get_document(desk.reading, application_id, id)
+    if document.content:
+        return Response(
+            document.content, media_type=BYTES, headers=download_headers(document.title)
+        )
+    return download(
+        request.app.state.database, application_chunks, id, document.size, document.title
+    )
 
 
 refusals_router = APIRouter(
@@ -435,6 +542,15 @@ class ReopenApplication(Body):
 
 
 @refusals_router.post("/correction", summary="Correct the reasons of a refusal", responses=KEPT)
+@declares(
+    GroundNotLawful,
+    HandlerDecidedCancellation,
+    HandlerIsParty,
+    NothingChanged,
+    ReasonsMissing,
+    etag=True,
+    approval=True,
+)
 async def correct_refusal(
     application_id: ApplicationId,
     body: RefuseApplication,
@@ -450,6 +566,7 @@ async def correct_refusal(
 
 
 @refusals_router.post("/reopening", summary="Take a refusal back", responses=KEPT)
+@declares(AlreadyMember, HandlerDecidedCancellation, HandlerIsParty, etag=True, approval=True)
 async def reopen_application(
     application_id: ApplicationId,
     body: ReopenApplication,

@@ -4,7 +4,7 @@ A legal entity can have several applications in progress, because anyone can app
 """
 
 from collections.abc import Sequence
-from dataclasses import asdict
+from dataclasses import asdict, dataclass
 from datetime import date
 from functools import cache
 from typing import Any
@@ -42,9 +42,9 @@ from services.membership.members.domain.lifecycle import ApplicationStatus
 from services.membership.register.domain.period import AccessionBasis, Period
 from services.membership.register.store.rows import found
 from services.membership.register.tables import members
-from shared.db.files import Shelf, Upload
+from shared.db.files import Shelf, StoredFile, Upload
 from shared.db.pagination import paginated
-from shared.db.rows import from_row, to_row
+from shared.db.rows import from_row, from_rows, to_row
 from shared.db.searching import has_all_words
 from shared.db.sql_time import NOW, TODAY
 from shared.db.transaction import Reading, Work
@@ -209,29 +209,45 @@ async def ids_to_remind(work: Work) -> Sequence[str]:
 _NEXT_REMINDER = select(func.min(_REMINDED_ON)).where(_WAITS)
 
 
-async def next_reminder_on(work: Work) -> Any:
+async def next_reminder_on(work: Work) -> date | None:
     """The day on which the next application is late or needs a reminder. None if there is none."""
-    return await work.value(_NEXT_REMINDER)
+    day: date | None = await work.value(_NEXT_REMINDER)
+    return day
 
 
-async def first_signature_due_on(work: Work) -> Any:
+async def first_signature_due_on(work: Work) -> date | None:
     """The earliest last day for a signature among the approved applications. None if there are none."""
-    return await work.value(
+    day: date | None = await work.value(
         "SELECT min(signature_due_on) FROM applications WHERE status = 'approved'"
     )
+    return day
 
 
 _FILES = Shelf(application_documents, application_chunks)
 
 
-async def add_document(work: Work, application_id: str, title: str, upload: Upload) -> Row[Any]:
+async def add_document(work: Work, application_id: str, title: str, upload: Upload) -> StoredFile:
     """Save a document. Returns its row."""
     return await _FILES.add(work, title, upload, application_id=application_id, content=b"")
 
 
-async def get_document(reading: Reading, application_id: str, document_id: str) -> Row[Any]:
-    """The row of a document. The first releases stored its ``content`` in it. Raises NotFound."""
-    return await _FILES.get(reading, document_id, application_id=application_id)
+@dataclass(frozen=True, slots=True)
+class DocumentToSend:
+    """A document to download. The first releases stored the ``content`` in its row; otherwise that is empty."""
+
+    title: str
+    size: int
+    content: bytes | None
+
+
+async def get_document(reading: Reading, application_id: str, document_id: str) -> DocumentToSend:
+    """A document of an application. Raises NotFound."""
+    row = await reading.row(
+        "SELECT title, size, content FROM application_documents WHERE id = :id AND application_id = :application_id",
+        id=document_id,
+        application_id=application_id,
+    )
+    return from_row(DocumentToSend, found(row))
 
 
 async def count_documents(work: Work, application_id: str) -> int:
@@ -243,14 +259,17 @@ async def count_documents(work: Work, application_id: str) -> int:
     return count
 
 
-async def list_documents(reading: Reading, application_id: str) -> Sequence[Row[Any]]:
+async def list_documents(reading: Reading, application_id: str) -> list[StoredFile]:
     """The documents of an application without their contents, oldest first."""
-    return await reading.rows(
-        """
+    return from_rows(
+        StoredFile,
+        await reading.rows(
+            """
         SELECT id, title, size, sha256, uploaded_at FROM application_documents
         WHERE application_id = :application_id ORDER BY id
         """,
-        application_id=application_id,
+            application_id=application_id,
+        ),
     )
 
 

@@ -9,18 +9,23 @@ from sqlalchemy import Row
 
 from services.membership.bulletins import store, usecases
 from services.membership.bulletins.domain import Edition, Movement
+from services.membership.bulletins.errors import EditionUnknown
 from services.membership.members.api import CurrentDesk
 from services.membership.register.api import REGISTRAR_OF_PUBLIC, VISIBLE
 from services.membership.register.domain.register import why_empty
+from services.membership.register.errors import DayInTheFuture
 from services.membership.register.store import register
 from shared.http.access import SIGNED_IN
+from shared.http.declarations import declares
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import WorkRoute
 from shared.http.spreadsheet import CSV, CSV_RESPONSE, as_csv
 from shared.http.strict import Body, Day, Prose
 from shared.http.views import View, sent
+from shared.kernel.errors import NotFound
 from shared.kernel.headers import prefers
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
+from shared.kernel.versions import Outdated
 
 register_router = APIRouter(prefix="/v1/register", tags=["register"], route_class=WorkRoute)
 
@@ -90,6 +95,7 @@ class CallerOut(View):
 
 
 @register_router.get("", dependencies=[Depends(VISIBLE)], summary="Summary of the register")
+@declares(DayInTheFuture)
 async def read_register(
     desk: CurrentDesk,
     as_of: Annotated[
@@ -227,6 +233,7 @@ async def list_bulletins(desk: CurrentDesk, pager: CurrentPager) -> Page[Bulleti
     response_model=BulletinOut,
     responses=CSV_RESPONSE,
 )
+@declares(EditionUnknown)
 async def read_bulletin(
     number: Number, desk: CurrentDesk, response: Response, accept: Annotated[str, Header()] = ""
 ) -> BulletinOut | Response:
@@ -248,6 +255,7 @@ async def read_bulletin(
     status_code=201,
     summary="Publish an erratum to a bulletin",
 )
+@declares(EditionUnknown, NotFound, Outdated)
 async def publish_erratum(number: Number, body: PublishErratum, desk: CurrentDesk) -> BulletinOut:
     """The erratum is a new numbered edition. The edition that it corrects stays, and names it in `errata`."""
     correction = body.correction_zh, body.correction_en

@@ -145,7 +145,7 @@ async def confirm_ending(
     )
     happened = confirm(member, ending_id, confirmation, register.moment)
     if rulebook.has_four_eyes:
-        ending = await store.get_ending(work, ending_id)
+        ending = await store.get_parties(work, ending_id)
         await check_no_interest(work, registrar, ending.member_id, ending.successor_id)
     await register.enter((member, happened))
     await correct_reversed_ending(work, member, happened)
@@ -202,5 +202,5 @@ async def annul_cancellation(work: Work, member_id: str, annulment: Annulment) -
 
 
 async def _member_of(work: Work, ending_id: str, concerned: str | None = None) -> Member:
-    ending = await store.get_ending(work, ending_id, concerned)
+    ending = await store.get_parties(work, ending_id, concerned)
     return await members.lock_member(work, ending.member_id)

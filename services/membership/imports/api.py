@@ -20,12 +20,14 @@ from services.membership.register.api import REGISTRAR
 from shared.contracts.base import SectorKey
 from shared.db.rulebooks import rulebook_in_force
 from shared.http.bodies import BodyRule
+from shared.http.declarations import declares
 from shared.http.paging import CurrentPager, Page
 from shared.http.problems import InvalidRequest
 from shared.http.route import WorkRoute
 from shared.http.strict import Day
 from shared.http.views import SubjectOut, View
 from shared.kernel.list_columns import NAMES
+from shared.kernel.rulebook import SectorUnknown
 
 router = APIRouter(
     prefix="/v1/imports", tags=["imports"], dependencies=[Depends(REGISTRAR)], route_class=WorkRoute
@@ -186,6 +188,7 @@ class ImportRowOut(View):
         }
     },
 )
+@declares(SectorUnknown, location=True)
 async def import_members(
     request: Request,
     desk: CurrentDesk,

@@ -3,10 +3,9 @@
 from collections.abc import AsyncIterator, Mapping, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
-from datetime import datetime
-from typing import Any
+from datetime import date, datetime
 
-from sqlalchemy import Integer, Row, any_, bindparam, func, or_, select, update
+from sqlalchemy import Integer, any_, bindparam, func, or_, select, update
 
 from services.membership.imports.domain.change_list import ListedChange
 from services.membership.imports.domain.member_list import ListEntry
@@ -15,7 +14,7 @@ from services.membership.mandates.store import IMPORTS_WITHOUT_FILE
 from services.membership.register.tables import members, register_changes
 from shared.db.database import Database
 from shared.db.pagination import paginated
-from shared.db.rows import to_row
+from shared.db.rows import from_optional_row, from_rows, to_row
 from shared.db.transaction import Work
 from shared.kernel.actor import Subject
 from shared.kernel.ids import new_id
@@ -102,6 +101,24 @@ async def first_unfinished_at(work: Work) -> datetime | None:
     return instant
 
 
+@dataclass(frozen=True, slots=True)
+class ImportJob:
+    """An import that is being checked or written."""
+
+    id: str
+    dry_run: bool
+    has_changes: bool
+    with_extras: bool
+    joins_today: bool
+    seen: str | None
+    for_all: dict[str, str]
+    media_type: str
+    file: bytes
+    requested_by: Subject
+    rows_written: int
+    attempts: int
+
+
 _BEGIN = (
     update(imports)
     .where(imports.c.id == bindparam("import_id"), imports.c.status.in_(["queued", "checking"]))
@@ -111,7 +128,7 @@ _BEGIN = (
 
 
 @asynccontextmanager
-async def next_unfinished(database: Database) -> AsyncIterator[Row[Any] | None]:
+async def next_unfinished(database: Database) -> AsyncIterator[ImportJob | None]:
     """Lock the next import that is queued or was interrupted. Yields None if there is none.
 
     Imports with fewer attempts come first. The new attempt is committed before the import runs, so
@@ -135,7 +152,7 @@ async def next_unfinished(database: Database) -> AsyncIterator[Row[Any] | None]:
                     """,
                     id=waiting.id,
                 )
-                yield await reading.row(_BEGIN, import_id=waiting.id)
+                yield from_optional_row(ImportJob, await reading.row(_BEGIN, import_id=waiting.id))
             finally:
                 await reading.rows(
                     "SELECT pg_advisory_unlock(hashtextextended(:id, 0))", id=waiting.id
@@ -185,6 +202,17 @@ async def save_rows(work: Work, import_id: str, reports: Sequence[RowReport]) ->
     await work.save(import_rows, *(to_row(import_rows, r, import_id=import_id) for r in reports))
 
 
+@dataclass(frozen=True, slots=True)
+class StoredRow:
+    """A checked row of an import. It has an ``entry`` in a list of members, and ``changes`` in a list of changes."""
+
+    line: int
+    problems: list[str]
+    member_id: str | None
+    entry: ListEntry | None
+    changes: tuple[ListedChange, ...]
+
+
 _NEXT = (
     _ROWS.where(import_rows.c.line > bindparam("line", type_=Integer))
     .offset(bindparam("skip", type_=Integer))
@@ -194,9 +222,11 @@ _NEXT = (
 
 async def next_rows(
     work: Work, import_id: str, most: int, *, line: int = 0, skip: int = 0
-) -> Sequence[Row[Any]]:
+) -> list[StoredRow]:
     """The checked rows of an import after this ``line``, without the first ``skip``."""
-    return await work.rows(_NEXT, id=import_id, most=most, line=line, skip=skip)
+    return from_rows(
+        StoredRow, await work.rows(_NEXT, id=import_id, most=most, line=line, skip=skip)
+    )
 
 
 _OF_MEMBERS = _ROWS.where(import_rows.c.member_id == any_(bindparam("members")))
@@ -210,10 +240,21 @@ async def shown_changes(
     return {row.member_id: row.changes for row in rows}
 
 
-async def joined_by(work: Work, import_id: str) -> Sequence[Row[Any]]:
+@dataclass(frozen=True, slots=True)
+class JoinedUnit:
+    """A unit whose membership began with an import."""
+
+    legal_name_zh: str
+    legal_name_en: str
+    opened_on: date
+
+
+async def joined_by(work: Work, import_id: str) -> list[JoinedUnit]:
     """The names and first days of the units that an import has made members, in the order of its list."""
-    return await work.rows(
-        """
+    return from_rows(
+        JoinedUnit,
+        await work.rows(
+            """
         SELECT n.legal_name_zh, n.legal_name_en, p.opened_on FROM import_rows AS r
         JOIN imports AS i ON i.id = r.import_id
         JOIN periods AS p ON p.member_id = r.member_id
@@ -222,7 +263,8 @@ async def joined_by(work: Work, import_id: str) -> Sequence[Row[Any]]:
         WHERE r.import_id = :id AND c.recorded_at >= i.created_at
         ORDER BY r.line
         """,
-        id=import_id,
+            id=import_id,
+        ),
     )
 
 
@@ -247,9 +289,9 @@ _OVERTAKEN = _ROWS.where(
 )
 
 
-async def overtaken_rows(work: Work, import_id: str, since: int) -> Sequence[Row[Any]]:
+async def overtaken_rows(work: Work, import_id: str, since: int) -> list[StoredRow]:
     """The checked rows whose units the register has changed after the version ``since``."""
-    return await work.rows(_OVERTAKEN, id=import_id, since=since)
+    return from_rows(StoredRow, await work.rows(_OVERTAKEN, id=import_id, since=since))
 
 
 _LAYOUT = (

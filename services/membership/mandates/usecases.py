@@ -6,9 +6,6 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import timedelta
 from types import MappingProxyType
-from typing import Any
-
-from sqlalchemy import Row
 
 from services.membership.applications.errors import ReasonsMissing
 from services.membership.mandates import domain, store
@@ -25,6 +22,7 @@ from services.membership.mandates.domain import (
     revoke,
 )
 from services.membership.mandates.errors import AllRepresented, ClaimCodeNotValid
+from services.membership.mandates.store import UnrepresentedMember
 from services.membership.members.domain.allowed_actions import may_act
 from services.membership.members.domain.takeover import take_over
 from services.membership.members.usecases import follow_handover, tell_unit
@@ -165,7 +163,7 @@ async def issue_claim_codes(
     import_id: str | None = None,
     also_again: bool = True,
     ends_earlier: bool = False,
-) -> list[tuple[Row[Any], IssuedCode]]:
+) -> list[tuple[UnrepresentedMember, IssuedCode]]:
     """Issue a code for each member, or each of one import, for which no one can act.
 
     ``also_again``: also for members that have a valid code. It stays valid, unless the new one ``ends_earlier`` codes. Returns
@@ -190,13 +188,14 @@ async def issue_claim_codes(
 async def name_representatives(
     work: Work,
     register: LockedRegister,
-    job: Row[Any],
+    import_id: str,
+    registrar: Subject,
     lifetime: timedelta,
     named: Mapping[str, Subject | None],
 ) -> None:
     """Save the legal representatives that an import names, until a second registrar releases them.
 
-    ``job``: the import. ``named``: the people by member id. They replace those of an earlier list. Members that have a
+    ``registrar``: who requested the import. ``named``: the people by member id. They replace those of an earlier list. Members that have a
     representative are left out. The batch can be released after ``claim_codes.open_batch``.
     """
     await members.supersede(work, list(named), only_named=True)
@@ -211,10 +210,10 @@ async def name_representatives(
     issued = await _issue(
         work,
         _addressees(work, [known[id] for id in people]),
-        job.requested_by,
+        registrar,
         lifetime,
         subjects=people,
-        batch_id=store.batch_of_import(job.id),
+        batch_id=store.batch_of_import(import_id),
     )
     codes = [code for code, _ in issued]
     if codes[0].released_by is not None:
@@ -227,8 +226,8 @@ async def release_claim_codes(work: Work, batch_id: str, registrar: Subject) -> 
     The releasing registrar must be another one than the issuer, and hold no mandate of these units.
     """
     register = await lock_register(work)
-    batch = await store.get_batch(work, batch_id)
-    check_release(batch.issued_by, batch.released_by, registrar)
+    issued_by, released_by = await store.get_batch_officers(work, batch_id)
+    check_release(issued_by, released_by, registrar)
     if (await rulebook_in_force(work)).has_four_eyes:
         await check_no_interest(
             work, registrar, *await second_registrar.units_of_unreleased(work, batch_id)

@@ -9,10 +9,18 @@ from pydantic import Field
 
 from services.membership.members.api import CurrentDesk
 from services.membership.officers.domain import DECIDERS, address_typed
+from services.membership.officers.errors import (
+    AccountTaken,
+    KeptInSettings,
+    LastOfficer,
+    NoOffice,
+    NotAnAddress,
+)
 from services.membership.officers.store import ALL, officer_in, read_officers
 from services.membership.officers.usecases import Office, Staffing, officer_among, report_code
 from shared.contracts.membership import CodeUse
 from shared.http.access import SIGNED_IN, role
+from shared.http.declarations import declares
 from shared.http.dependencies import id_path
 from shared.http.etags import RequiredIfMatch
 from shared.http.kept_requests import KEPT
@@ -163,6 +171,7 @@ class ReportCode(Body):
     status_code=204,
     summary="Tell all officers of a code or a new phone",
 )
+@declares(NotFound)
 async def report_officer_code(body: ReportCode, desk: CurrentDesk) -> None:
     """Sign-in by e-mail calls this in your name before it shows codes or takes a new phone. 404 if you are no officer."""
     await report_code(desk.work, desk.own_subject, body.what, body.officer_id)
@@ -191,6 +200,7 @@ async def list_officer_names(desk: CurrentDesk) -> OfficerNamesOut:
 
 
 @router.get("/self", dependencies=[Depends(SIGNED_IN)], summary="Your own entry as an officer")
+@declares(NotFound)
 async def read_own_office(desk: CurrentDesk) -> OfficerOut:
     """404 if you never were an officer. Sign-in by e-mail asks this, and puts `sub` and `roles` into the token."""
     own = desk.own_subject
@@ -207,6 +217,16 @@ async def read_officer(officer_id: OfficerId, desk: CurrentDesk) -> OfficerOut:
 
 
 @router.post("", dependencies=DECIDE, status_code=201, summary="Appoint an officer", responses=KEPT)
+@declares(
+    AccountTaken,
+    KeptInSettings,
+    LastOfficer,
+    NoOffice,
+    NotAnAddress,
+    etag=True,
+    location=True,
+    approval=True,
+)
 async def appoint_officer(body: AppointOfficer, desk: CurrentDesk) -> OfficerOut:
     """Another secretary or registrar must agree. With a case and no role, the person sees only this case.
 
@@ -217,6 +237,9 @@ async def appoint_officer(body: AppointOfficer, desk: CurrentDesk) -> OfficerOut
 
 
 @router.patch("/{officer_id}", dependencies=DECIDE, summary="Change an officer", responses=KEPT)
+@declares(
+    AccountTaken, KeptInSettings, LastOfficer, NoOffice, NotAnAddress, etag=True, approval=True
+)
 async def change_officer(
     officer_id: OfficerId, body: ChangeOfficer, expected: RequiredIfMatch, desk: CurrentDesk
 ) -> OfficerOut:
@@ -230,6 +253,7 @@ async def change_officer(
 @router.post(
     "/{officer_id}/dismissal", dependencies=DECIDE, summary="Let an officer go", responses=KEPT
 )
+@declares(KeptInSettings, LastOfficer, etag=True, approval=True)
 async def dismiss_officer(officer_id: OfficerId, desk: CurrentDesk) -> OfficerOut:
     """When another secretary or registrar agrees, the officer is out within seconds, also with a token that is still valid."""
     return _shown(desk, await _staffing(desk).dismiss(officer_id))

@@ -10,11 +10,13 @@ from pydantic import Field
 
 from services.membership.members.api import READERS, CurrentDesk
 from services.membership.personal_data.domain import TERMS, DeletionRequest, RequestStatus
+from services.membership.personal_data.errors import AlreadyRequested
 from services.membership.personal_data.store import SEEN, get_request, seen_by
 from services.membership.personal_data.usecases import Requesting, find_deletable, findings_of
 from services.membership.register.api import REGISTRAR
 from shared.db.rows import from_row
 from shared.http.access import SIGNED_IN, RoleMissing
+from shared.http.declarations import declares
 from shared.http.dependencies import id_path
 from shared.http.kept_requests import KEPT
 from shared.http.paging import CurrentPager, Page
@@ -23,7 +25,10 @@ from shared.http.routes.personal import PlaceOut
 from shared.http.strict import Body, Email, Prose, Sub
 from shared.http.views import View, sent
 from shared.kernel.actor import Role
+from shared.kernel.errors import NotFound
+from shared.kernel.lifecycle import NotAllowedNow
 from shared.kernel.personal import Finding
+from shared.kernel.versions import Outdated
 
 ANYBODY = [Depends(SIGNED_IN)]
 RequestId = Annotated[str, id_path("drq")]
@@ -98,6 +103,7 @@ def _requesting(desk: CurrentDesk) -> Requesting:
 
 
 @router.post("", dependencies=ANYBODY, status_code=201, summary="Ask for a deletion")
+@declares(AlreadyRequested, RoleMissing, location=True)
 async def request_deletion(body: RequestDeletion, desk: CurrentDesk) -> DeletionRequestOut:
     """The registrars answer within 15 working days. `GET /v1/membership-personal-data` shows what can be deleted."""
     account, address = body.person_account, body.person_email
@@ -124,6 +130,7 @@ async def list_deletion_requests(
 
 
 @router.get("/{request_id}", dependencies=ANYBODY, summary="Read a request for a deletion")
+@declares(NotFound)
 async def read_deletion_request(request_id: RequestId, desk: CurrentDesk) -> DeletionRequestOut:
     """For the person and the registrars."""
     request = await get_request(desk.reading, request_id, desk.actor)
@@ -138,12 +145,14 @@ async def read_deletion_request(request_id: RequestId, desk: CurrentDesk) -> Del
     summary="Delete a person's data",
     responses=KEPT,
 )
+@declares(Outdated, approval=True)
 async def delete_personal_data(request_id: RequestId, desk: CurrentDesk) -> DeletionRequestOut:
     """Another registrar must agree, unless nothing can be deleted. Nobody can undo it."""
     return _shown(desk, await _requesting(desk).delete(request_id))
 
 
 @router.post("/{request_id}/closing", dependencies=ANYBODY, summary="Close without a deletion")
+@declares(NotAllowedNow, NotFound)
 async def close_deletion_request(
     request_id: RequestId, body: CloseDeletionRequest, desk: CurrentDesk
 ) -> DeletionRequestOut:

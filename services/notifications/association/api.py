@@ -7,15 +7,18 @@ from pydantic import Field
 
 from services.notifications.association import store, usecases
 from services.notifications.association.domain import MOST_BYTES, media_type_of
+from services.notifications.association.errors import SealRefused
 from services.notifications.desk import CurrentDesk
 from shared.http.access import PUBLIC_ACCESS, role
 from shared.http.bodies import BodyRule, CurrentUpload
+from shared.http.declarations import declares
 from shared.http.files import FILE, FILE_BODY
 from shared.http.route import WorkRoute
 from shared.http.strict import Body, Line, Moment
 from shared.http.views import URL, View, sent, shown
 from shared.kernel.actor import Role
 from shared.kernel.association import Association
+from shared.kernel.errors import NotFound
 
 SECRETARY = role(Role.SECRETARY)
 FOR_EVER = "public, max-age=31536000, immutable"
@@ -100,6 +103,7 @@ async def name_association(body: NameAssociation, desk: CurrentDesk) -> Associat
     openapi_extra=FILE_BODY,
     summary="Set the seal",
 )
+@declares(SealRefused)
 async def set_seal(upload: CurrentUpload, desk: CurrentDesk) -> AssociationOut:
     """The request body is a PNG or JPEG picture of at most 500 kB. What was issued before keeps its seal."""
     return AssociationOut.of(await usecases.set_seal(desk.work, upload.file.read()), desk.url)
@@ -120,6 +124,7 @@ async def remove_seal(desk: CurrentDesk) -> None:
     responses={200: {"content": {"image/png": FILE, "image/jpeg": FILE}}},
     summary="A present or former seal",
 )
+@declares(NotFound)
 async def read_seal(
     sha256: Annotated[str, Path(pattern="^[0-9a-f]{64}$", description="The end of `seal_url`.")],
     desk: CurrentDesk,

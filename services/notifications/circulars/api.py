@@ -11,6 +11,18 @@ from services.notifications.association.domain import MOST_BYTES
 from services.notifications.circulars.domain.blocking import check_not_blocked
 from services.notifications.circulars.domain.circular import Circular, CircularCategory
 from services.notifications.circulars.domain.lifecycle import CircularAction, CircularStatus
+from services.notifications.circulars.errors import (
+    AcknowledgeByTooEarly,
+    AlreadyCorrected,
+    AudienceKindFixed,
+    ContentBlocked,
+    CorrectionOpen,
+    IssueTimeNotAhead,
+    NamedUnitsNotMembers,
+    RemindedToday,
+    RosterNotReady,
+    TooManyDocuments,
+)
 from services.notifications.circulars.schemas.circulars import (
     MOST_NAMED,
     CircularOut,
@@ -30,6 +42,7 @@ from shared.contracts.base import MemberId
 from shared.db.rows import from_row
 from shared.http.access import Access, role
 from shared.http.bodies import LARGE_BODY_BYTES, BodyRule, CurrentUpload
+from shared.http.declarations import declares
 from shared.http.dependencies import id_path
 from shared.http.etags import RequiredIfMatch
 from shared.http.files import FILE_BODY, FILE_RESPONSE, download
@@ -40,6 +53,8 @@ from shared.http.strict import Body, Line, Prose
 from shared.http.views import View, sent, shown
 from shared.kernel.actor import Role, Scope
 from shared.kernel.errors import NotFound
+from shared.kernel.lifecycle import NotAllowedNow
+from shared.kernel.rulebook import SectorUnknown
 
 
 class CircularsDesk(NotificationsDesk):
@@ -94,6 +109,7 @@ CircularId = Annotated[str, id_path("cir")]
     summary="Draft a circular",
     tags=[WRITING],
 )
+@declares(SectorUnknown, etag=True, location=True)
 async def draft_circular(body: DraftCircular, desk: CurrentCircularsDesk) -> CircularOut:
     """Only the secretary sees a draft. Members see a circular when it is issued (Art. 19)."""
     draft = await circulars.draft_circular(desk.work, body.content(), body.slip)
@@ -158,6 +174,7 @@ async def read_circular(circular_id: CircularId, desk: CurrentCircularsDesk) -> 
     summary="Replace the content of a draft",
     tags=[WRITING],
 )
+@declares(AudienceKindFixed, NotAllowedNow, SectorUnknown, etag=True)
 async def edit_circular(
     circular_id: CircularId,
     body: DraftCircular,
@@ -176,6 +193,7 @@ async def edit_circular(
     summary="Preview a circular",
     tags=[WRITING],
 )
+@declares(NotAllowedNow)
 async def preview_circular(circular_id: CircularId, desk: CurrentCircularsDesk) -> PreviewOut:
     """The notice as it would read if the circular were issued now, without its number, and how many members would get it."""
     return PreviewOut.of(await circulars.preview_circular(desk.reading, circular_id))
@@ -187,6 +205,7 @@ async def preview_circular(circular_id: CircularId, desk: CurrentCircularsDesk) 
     summary="Discard a draft",
     tags=[WRITING],
 )
+@declares(NotAllowedNow, etag=True)
 async def discard_circular(
     circular_id: CircularId, expected: RequiredIfMatch, desk: CurrentCircularsDesk
 ) -> CircularOut:
@@ -200,6 +219,7 @@ async def discard_circular(
     summary="Schedule the issue of a circular",
     tags=[SENDING],
 )
+@declares(AcknowledgeByTooEarly, IssueTimeNotAhead, NotAllowedNow, etag=True)
 async def schedule_circular(
     circular_id: CircularId,
     body: ScheduleCircular,
@@ -223,6 +243,7 @@ async def schedule_circular(
     summary="Cancel the scheduled issue",
     tags=[SENDING],
 )
+@declares(NotAllowedNow, etag=True)
 async def unschedule_circular(
     circular_id: CircularId, expected: RequiredIfMatch, desk: CurrentCircularsDesk
 ) -> CircularOut:
@@ -238,6 +259,7 @@ async def unschedule_circular(
     summary="Issue a circular now",
     tags=[SENDING],
 )
+@declares(AcknowledgeByTooEarly, NamedUnitsNotMembers, NotAllowedNow, RosterNotReady, etag=True)
 async def issue_circular(
     circular_id: CircularId, expected: RequiredIfMatch, desk: CurrentCircularsDesk
 ) -> CircularOut:
@@ -257,6 +279,7 @@ async def issue_circular(
     summary="Draft a correction",
     tags=[SENDING],
 )
+@declares(AlreadyCorrected, CorrectionOpen, NotAllowedNow, etag=True, location=True)
 async def correct_circular(
     circular_id: CircularId,
     expected: RequiredIfMatch,
@@ -282,6 +305,7 @@ async def correct_circular(
     summary="Remind those who have not acknowledged",
     tags=[SENDING],
 )
+@declares(NotAllowedNow, RemindedToday, etag=True)
 async def remind_of_circular(
     circular_id: CircularId, expected: RequiredIfMatch, desk: CurrentCircularsDesk
 ) -> CircularOut:
@@ -329,6 +353,7 @@ class CircularDocumentsOut(View):
     openapi_extra=FILE_BODY,
     summary="Add a document to a circular",
 )
+@declares(NotAllowedNow, TooManyDocuments)
 async def add_circular_document(
     circular_id: CircularId,
     upload: CurrentUpload,
@@ -363,6 +388,7 @@ async def list_circular_documents(
     response_class=Response,
     responses=FILE_RESPONSE,
 )
+@declares(ContentBlocked)
 async def download_circular_document(
     circular_id: CircularId, id: DocumentId, desk: CurrentCircularsDesk, request: Request
 ) -> Response:
@@ -379,6 +405,7 @@ async def download_circular_document(
     status_code=204,
     summary="Delete a document of a draft",
 )
+@declares(NotAllowedNow)
 async def delete_circular_document(
     circular_id: CircularId, id: DocumentId, desk: CurrentCircularsDesk
 ) -> None:
@@ -405,6 +432,7 @@ class BlockContent(Body):
 
 
 @blocking_router.post("/blocking", summary="Block the text of a circular", responses=KEPT)
+@declares(ContentBlocked, RosterNotReady, etag=True, approval=True)
 async def block_circular(
     circular_id: CircularId, body: BlockContent, desk: CurrentCircularsDesk
 ) -> CircularOut:
@@ -419,6 +447,7 @@ async def block_circular(
 @blocking_router.post(
     "/documents/{id}/blocking", summary="Block a document of a circular", responses=KEPT
 )
+@declares(ContentBlocked, RosterNotReady, etag=True, approval=True)
 async def block_circular_document(
     circular_id: CircularId, id: DocumentId, body: BlockContent, desk: CurrentCircularsDesk
 ) -> CircularOut:

@@ -29,6 +29,13 @@ from services.notifications.desk import CurrentDesk, NotificationsDesk
 from services.notifications.endpoints import store as endpoints_store
 from services.notifications.endpoints.domain.endpoint import Endpoint
 from services.notifications.endpoints.domain.target import TargetRules
+from services.notifications.endpoints.errors import (
+    ChecksTooOften,
+    EventTypeUnknown,
+    GroupCodeWrong,
+    TargetRefused,
+    TooManyEndpoints,
+)
 from services.notifications.notices.domain.event_types import EventType
 from services.notifications.notices.domain.lifecycle import DeliveryStatus
 from services.notifications.notices.domain.message import Message
@@ -37,6 +44,7 @@ from services.notifications.notices.wording import EVENT_TYPES
 from shared.db.rows import from_row
 from shared.http.access import PUBLIC_ACCESS, Access, role
 from shared.http.bodies import BodyRule
+from shared.http.declarations import declares
 from shared.http.dependencies import id_path
 from shared.http.etags import IfMatch
 from shared.http.paging import DEFAULT_LIMIT, MOST, CurrentPager, Page
@@ -45,6 +53,7 @@ from shared.http.throttling import Quota
 from shared.http.views import MEMBER_ID
 from shared.kernel.actor import Role, Scope
 from shared.kernel.ids import ID_DIGITS, id_pattern
+from shared.kernel.lifecycle import NotAllowedNow
 
 
 class EndpointsDesk(NotificationsDesk):
@@ -72,7 +81,6 @@ OWNERS = Access(scope=Scope.CIRCULARS)
 
 EndpointId = Annotated[str, id_path("whe")]
 
-CHECKED: dict[int | str, dict[str, Any]] = {429: {"description": "Too many ownership checks"}}
 
 router = APIRouter(
     prefix="/v1/webhook-endpoints",
@@ -82,7 +90,10 @@ router = APIRouter(
 )
 
 
-@router.post("", status_code=201, summary="Register an endpoint", responses=CHECKED)
+@router.post("", status_code=201, summary="Register an endpoint")
+@declares(
+    ChecksTooOften, EventTypeUnknown, TargetRefused, TooManyEndpoints, etag=True, location=True
+)
 async def register_endpoint(body: RegisterEndpoint, desk: CurrentEndpointsDesk) -> IssuedSecretOut:
     """The secret is shown only once. The ownership check starts at once: the receiver must return a challenge.
 
@@ -122,7 +133,8 @@ async def read_endpoint(endpoint_id: EndpointId, desk: CurrentEndpointsDesk) -> 
     )
 
 
-@router.patch("/{endpoint_id}", summary="Change an endpoint", responses=CHECKED)
+@router.patch("/{endpoint_id}", summary="Change an endpoint")
+@declares(ChecksTooOften, EventTypeUnknown, NotAllowedNow, TargetRefused, etag=True)
 async def change_endpoint(
     endpoint_id: EndpointId, body: ChangeEndpoint, expected: IfMatch, desk: CurrentEndpointsDesk
 ) -> EndpointOut:
@@ -144,6 +156,7 @@ async def change_endpoint(
 
 
 @router.delete("/{endpoint_id}", status_code=204, summary="Delete an endpoint")
+@declares(NotAllowedNow)
 async def delete_endpoint(
     endpoint_id: EndpointId, expected: IfMatch, desk: CurrentEndpointsDesk
 ) -> None:
@@ -152,6 +165,7 @@ async def delete_endpoint(
 
 
 @router.post("/{endpoint_id}/secret-rotation", summary="Replace the secret")
+@declares(NotAllowedNow, etag=True)
 async def rotate_secret(
     endpoint_id: EndpointId,
     expected: IfMatch,
@@ -179,6 +193,7 @@ async def rotate_secret(
     summary="Send a test event",
     dependencies=[Depends(Quota(per_hour=60))],
 )
+@declares(EventTypeUnknown, NotAllowedNow)
 async def send_test_event(
     endpoint_id: EndpointId, desk: CurrentEndpointsDesk, body: SendTestEvent | None = None
 ) -> TestEventOut:
@@ -201,6 +216,7 @@ async def send_test_event(
     summary="Send all webhooks since an instant again",
     dependencies=[Depends(Quota(per_hour=10))],
 )
+@declares(NotAllowedNow, etag=True)
 async def recover_endpoint(
     endpoint_id: EndpointId, body: RecoverEndpoint, expected: IfMatch, desk: CurrentEndpointsDesk
 ) -> EndpointOut:
@@ -213,7 +229,8 @@ async def recover_endpoint(
     )
 
 
-@router.post("/{endpoint_id}/enabling", summary="Start another ownership check", responses=CHECKED)
+@router.post("/{endpoint_id}/enabling", summary="Start another ownership check")
+@declares(ChecksTooOften, NotAllowedNow, etag=True)
 async def enable_endpoint(
     endpoint_id: EndpointId, expected: IfMatch, desk: CurrentEndpointsDesk
 ) -> EndpointOut:
@@ -231,6 +248,7 @@ async def enable_endpoint(
     summary="Enter the code that was posted to the group",
     dependencies=[Depends(Quota(per_hour=30))],
 )
+@declares(GroupCodeWrong, NotAllowedNow, etag=True)
 async def confirm_endpoint(
     endpoint_id: EndpointId, body: ConfirmEndpoint, expected: IfMatch, desk: CurrentEndpointsDesk
 ) -> EndpointOut:
@@ -360,6 +378,7 @@ async def read_receiver(endpoint_id: EndpointId, desk: CurrentEndpointsDesk) -> 
     dependencies=[Depends(WATCHERS)],
     summary="Send e-mail to a contact address again",
 )
+@declares(NotAllowedNow)
 async def enable_receiver(endpoint_id: EndpointId, desk: CurrentEndpointsDesk) -> ReceiverOut:
     """For a contact address that was disabled, after the member or the mail server has mended the fault.
 

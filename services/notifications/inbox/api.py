@@ -10,6 +10,15 @@ from sqlalchemy import Row
 from services.notifications.association.domain import MOST_BYTES
 from services.notifications.circulars.api import DocumentId
 from services.notifications.circulars.domain.blocking import check_not_blocked
+from services.notifications.circulars.errors import (
+    ContentBlocked,
+    NoReplyAsked,
+    ReplyFixed,
+    ReplyIncorrect,
+    ReplyToCorrected,
+    RosterNotReady,
+    TooManyReplyFiles,
+)
 from services.notifications.circulars.schemas.replies import (
     RepliesOut,
     ReplyFileOut,
@@ -19,6 +28,7 @@ from services.notifications.circulars.schemas.replies import (
 )
 from services.notifications.circulars.store import addressees, reach
 from services.notifications.circulars.store.addressees import Acknowledgements
+from services.notifications.circulars.store.reach import ReceivedNotice
 from services.notifications.circulars.tables import REPLY_FILES
 from services.notifications.circulars.usecases import replies
 from services.notifications.desk import CurrentDesk
@@ -40,14 +50,17 @@ from services.notifications.mail.usecases import unsubscription
 from services.notifications.mail.usecases.officer_emails import WITH_INBOX, write_to
 from services.notifications.notices.domain.log_entry import original_of
 from services.notifications.notices.domain.notice import CIRCULAR_ISSUED, NoticeCategory
+from services.notifications.notices.errors import NoAcknowledgementAsked
 from services.notifications.notices.schemas import deadline_out
 from services.notifications.notices.store import muting, notices
 from services.notifications.notices.store.notices import reading_from
 from services.notifications.notices.store.searching import sought
 from services.notifications.notices.wording import OPEN_TYPES
+from shared.db.rows import from_row
 from shared.db.transaction import Reading
 from shared.http.access import PUBLIC_ACCESS, Access, role
 from shared.http.bodies import LARGE_JSON, BodyRule, CurrentUpload
+from shared.http.declarations import declares
 from shared.http.dependencies import id_path
 from shared.http.files import FILE_BODY, FILE_RESPONSE, download
 from shared.http.lists_as_sheets import ReleasedColumns
@@ -55,6 +68,7 @@ from shared.http.paging import CurrentPager, Page
 from shared.http.route import WorkRoute
 from shared.http.strict import Line
 from shared.kernel.actor import Role, Scope
+from shared.kernel.errors import NotFound
 
 KEPT_HEADINGS = 2_000
 
@@ -201,6 +215,7 @@ async def end_officer_email(desk: CurrentDesk) -> None:
     status_code=204,
     summary="Unsubscribe by the link in an e-mail",
 )
+@declares(NotFound)
 async def unsubscribe(
     token: Annotated[str, Path(pattern="^[A-Za-z0-9_=-]{40,200}$")], desk: CurrentDesk
 ) -> None:
@@ -224,6 +239,7 @@ async def read_notice(notice_id: NoticeId, desk: CurrentDesk) -> NoticeOut:
     response_class=Response,
     responses={200: {"content": {"application/json": {"schema": {"type": "object"}}}}},
 )
+@declares(ContentBlocked)
 async def read_original(notice_id: NoticeId, desk: CurrentDesk) -> Response:
     """The SHA-256 of this file is in the log. Its name there is the SHA-256 of `notice/` and the id of the notice."""
     check_not_blocked((await reach.get_notice(desk.reading, notice_id, desk.actor)).blocked or ())
@@ -234,24 +250,19 @@ async def read_original(notice_id: NoticeId, desk: CurrentDesk) -> Response:
 @router.post("/{notice_id}/read", dependencies=[Depends(READERS)], summary="Mark a notice as read")
 async def mark_notice_read(notice_id: NoticeId, desk: CurrentDesk) -> NoticeOut:
     """This applies to the whole unit, or to you alone if you are an officer. Only the first request has an effect."""
-    notice, reading = await usecases.mark_notice(
-        desk.work, notice_id, desk.actor, acknowledged=False
-    )
-    return NoticeOut.of(notice, desk.url, reading)
+    return await _marked(desk, notice_id, acknowledged=False)
 
 
 @router.post(
     "/{notice_id}/acknowledgement", dependencies=[Depends(MEMBERS)], summary="Acknowledge a notice"
 )
+@declares(NoAcknowledgementAsked)
 async def acknowledge_notice(notice_id: NoticeId, desk: CurrentDesk) -> NoticeOut:
     """This applies to the whole unit and also marks the notice as read. Only the first request has an effect.
 
     A late acknowledgement is possible, but not after the unit has left.
     """
-    notice, reading = await usecases.mark_notice(
-        desk.work, notice_id, desk.actor, acknowledged=True
-    )
-    return NoticeOut.of(notice, desk.url, reading)
+    return await _marked(desk, notice_id, acknowledged=True)
 
 
 SECRETARY = role(Role.SECRETARY)
@@ -269,6 +280,7 @@ FileName = Annotated[Line, Query(description="The name of the file, with its ext
     dependencies=[Depends(MEMBERS), Depends(LARGE_JSON)],
     summary="Fill in a reply slip",
 )
+@declares(NoAcknowledgementAsked, NoReplyAsked, ReplyFixed, ReplyIncorrect, ReplyToCorrected)
 async def reply_to_notice(notice_id: NoticeId, body: SendReply, desk: CurrentDesk) -> NoticeOut:
     """For the whole unit. This also acknowledges the notice. Of its `questions`, only the first must be answered.
 
@@ -285,6 +297,7 @@ async def reply_to_notice(notice_id: NoticeId, body: SendReply, desk: CurrentDes
     openapi_extra=FILE_BODY,
     summary="Upload a file for a reply",
 )
+@declares(NoReplyAsked, ReplyFixed, ReplyToCorrected, TooManyReplyFiles)
 async def add_reply_file(
     notice_id: NoticeId, upload: CurrentUpload, desk: CurrentDesk, title: FileName
 ) -> ReplyFileOut:
@@ -312,6 +325,7 @@ async def download_reply_file(id: DocumentId, desk: CurrentDesk, request: Reques
     dependencies=[Depends(SECRETARY)],
     summary="The replies to a circular",
 )
+@declares(RosterNotReady)
 async def list_replies(notice_id: NoticeId, desk: CurrentDesk, pager: CurrentPager) -> RepliesOut:
     """All addressees, also those that have not replied or have left. `GET /v1/notices?about_id=` finds the notice of a circular."""
     notice = await addressees.get_issued_notice(desk.reading, notice_id, [CIRCULAR_ISSUED])
@@ -333,6 +347,7 @@ async def list_replies(notice_id: NoticeId, desk: CurrentDesk, pager: CurrentPag
     status_code=204,
     summary="Enter the reply of a unit",
 )
+@declares(NoAcknowledgementAsked, NoReplyAsked, ReplyFixed, ReplyIncorrect, ReplyToCorrected)
 async def enter_reply(
     notice_id: NoticeId, member_id: MemberId, body: SendReply, desk: CurrentDesk
 ) -> None:
@@ -347,6 +362,7 @@ async def enter_reply(
     openapi_extra=FILE_BODY,
     summary="Upload a file for the reply of a unit",
 )
+@declares(NoReplyAsked, ReplyFixed, ReplyToCorrected, TooManyReplyFiles)
 async def enter_reply_file(
     notice_id: NoticeId,
     member_id: MemberId,
@@ -397,6 +413,7 @@ async def list_notices(
     summary="Proof of service of a notice",
     dependencies=[Depends(ReleasedColumns(*AddresseeOut.model_fields))],
 )
+@declares(RosterNotReady)
 async def list_addressees(
     notice_id: NoticeId,
     desk: CurrentDesk,
@@ -418,3 +435,10 @@ async def list_addressees(
         id=notice_id,
     )
     return AddresseesOut.page(notice, page, desk.url)
+
+
+async def _marked(desk: CurrentDesk, notice_id: str, *, acknowledged: bool) -> NoticeOut:
+    row = await reach.get_notice(desk.work, notice_id, desk.actor)
+    notice = from_row(ReceivedNotice, row)
+    marked = await usecases.mark_notice(desk.work, notice, desk.actor, acknowledged=acknowledged)
+    return NoticeOut.of(row, desk.url, marked)

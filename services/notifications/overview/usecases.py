@@ -91,13 +91,13 @@ async def follow_days(work: Work, event: DaysEntered) -> None:
     rulebook = await rulebook_in_force(work)
     for id in await circulars_ending_on(work, list(moves)):
         circular = await circulars.lock_circular(work, id)
-        row = await reach.circular_with_reach(work, id)
-        last_day = moves[row.acknowledge_by.on]
-        await set_last_day(work, row.notice_id, last_day)
+        awaited = await reach.get_awaited(work, id)
+        last_day = moves[awaited.due_on]
+        await set_last_day(work, awaited.notice_id, last_day)
         if circular.remind_on is not None:  # else nobody is to be reminded, as of a blocked text
             circular.remind_on = next_reminder(last_day, work.today, rulebook)
             await circulars.save_circular(work, circular)
-            await ask_to_acknowledge(work, circular, await reach.circular_with_reach(work, id))
+            await ask_to_acknowledge(work, circular, await reach.get_awaited(work, id))
     await move_pending(work, NotificationsActAdvanced, moves)
 
 

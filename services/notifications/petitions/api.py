@@ -8,6 +8,7 @@ from fastapi import APIRouter, Depends, Query
 from services.notifications.desk import NotificationsDesk
 from services.notifications.petitions import store, usecases
 from services.notifications.petitions.domain import Petition, PetitionStatus, Step, StepKind
+from services.notifications.petitions.errors import AnswerUnchanged, PetitionsUnknown
 from services.notifications.petitions.schemas import (
     AnswerPetitions,
     CorrectAnswer,
@@ -19,12 +20,14 @@ from services.notifications.petitions.schemas import (
 from shared.db.rows import from_row
 from shared.db.searching import words_of
 from shared.http.access import Access, role
+from shared.http.declarations import declares
 from shared.http.dependencies import id_path
 from shared.http.kept_requests import KEPT
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import WorkRoute
 from shared.http.strict import Line
 from shared.kernel.actor import Role, Scope
+from shared.kernel.lifecycle import NotAllowedNow
 
 
 class PetitionsDesk(NotificationsDesk):
@@ -53,6 +56,7 @@ def _seen_by(desk: PetitionsDesk) -> dict[str, Any]:
 
 
 @router.post("", dependencies=[Depends(MEMBERS)], status_code=201, summary="Submit a petition")
+@declares(location=True)
 async def submit_petition(body: SubmitPetition, desk: CurrentPetitionsDesk) -> PetitionOut:
     """A wish or demand of your unit. The secretary passes it on or answers it, and you get a notice of each step."""
     petition = await usecases.submit_petition(desk.work, desk.actor, body.title, body.text)
@@ -88,6 +92,7 @@ async def read_petition(petition_id: PetitionId, desk: CurrentPetitionsDesk) -> 
 @router.post(
     "/forwarding", dependencies=[Depends(SECRETARY)], summary="Record that petitions were forwarded"
 )
+@declares(NotAllowedNow, PetitionsUnknown)
 async def forward_petitions(body: ForwardPetitions, desk: CurrentPetitionsDesk) -> PetitionsOut:
     """Petitions about the same subject can be forwarded together, also several times."""
     step = Step(
@@ -102,6 +107,7 @@ async def forward_petitions(body: ForwardPetitions, desk: CurrentPetitionsDesk) 
 
 
 @router.post("/answer", dependencies=[Depends(SECRETARY)], summary="Answer petitions")
+@declares(NotAllowedNow, PetitionsUnknown)
 async def answer_petitions(body: AnswerPetitions, desk: CurrentPetitionsDesk) -> PetitionsOut:
     """All named petitions get the same answer. Only two secretaries can correct it."""
     step = Step(kind=StepKind.ANSWER, at=desk.work.now, by=desk.own_subject, text=body.text)
@@ -114,6 +120,7 @@ async def answer_petitions(body: AnswerPetitions, desk: CurrentPetitionsDesk) ->
     summary="Correct the answer to a petition",
     responses=KEPT,
 )
+@declares(AnswerUnchanged, approval=True)
 async def correct_answer(
     petition_id: PetitionId, body: CorrectAnswer, desk: CurrentPetitionsDesk
 ) -> PetitionOut:

@@ -6,10 +6,8 @@ what a program can rely on in later releases, too, in forms that the common gene
 
 from collections.abc import Mapping
 from functools import partial
-from typing import Any
 
 from shared.http.docs.json_schema import NULL, SCHEMAS, Schema, changed, name_in, used_by
-from shared.http.docs.openapi import NEVER_SENT
 from shared.http.problems import MEDIA_TYPE
 
 JSON = "application/json"
@@ -121,16 +119,11 @@ def _open(schema: Schema) -> Schema:
 
 def _for_programs(operation: Schema) -> None:
     """Leave each response one type, so that a client need not ask whether it got JSON or a spreadsheet."""
-    responses: dict[str, Any] = operation["responses"]
-    for status, response in list(responses.items()):
+    for response in operation["responses"].values():
+        if not response.get("headers"):
+            response.pop("headers", None)
         content = response.get("content", {})
-        if headers := response.pop("headers", None):
-            response["headers"] = {
-                n: h for n, h in headers.items() if h.get("description") != NEVER_SENT
-            }
-        if response["description"] == NEVER_SENT:
-            del responses[status]
-        elif MEDIA_TYPE in content:  # the description lists the codes
+        if MEDIA_TYPE in content:  # the description lists the codes
             content[MEDIA_TYPE] = {"schema": {"$ref": f"{SCHEMAS}Problem"}}
         elif JSON in content and len(content) > 1:
             others = ", ".join(f"`{type_}`" for type_ in content if type_ != JSON)

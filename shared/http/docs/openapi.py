@@ -1,35 +1,29 @@
 """Adds the common parts to the OpenAPI documents: problem responses, idempotency keys, authentication."""
 
-from collections.abc import Collection
-from dataclasses import replace
-from itertools import groupby
-from operator import itemgetter
-from pathlib import Path
+from collections import defaultdict
 from typing import Any
 
 from fastapi import FastAPI
-from fastapi.routing import APIRoute
 
-from shared.http.access import NoMandate
 from shared.http.docs.json_schema import with_nulls
-from shared.http.docs.possible_errors import Reached, reached_by
 from shared.http.problems import (
     MEDIA_TYPE,
     BodyUnreadable,
-    CursorInvalid,
     InvalidRequest,
     KeyMalformed,
     KeyUsedDifferently,
     PreconditionRequired,
     StillRunning,
-    TableTooLong,
+    Unavailable,
     status_of,
 )
+from shared.http.route import WorkRoute
 from shared.http.spreadsheet import CSV, XLSX
 from shared.kernel.errors import Refusal, TooOften
 from shared.kernel.lifecycle import NotAllowedNow
-from shared.kernel.pending import DECIDING_REFUSALS, AwaitsSecondOfficer, ChangedSince
-from shared.kernel.versions import Outdated
+from shared.kernel.pending import DECIDING_ERRORS, AwaitsSecondOfficer, ChangedSince
+
+Errors = set[type[Refusal]]
 
 PROBLEM_SCHEMA: dict[str, Any] = {
     "title": "Problem",
@@ -82,13 +76,6 @@ PROBLEM_SCHEMA: dict[str, Any] = {
     },
 }
 
-NEVER_SENT = "Never sent. It stays for clients that were generated from an earlier release."
-_NEVER_SENT = [
-    line.split()
-    for line in Path(__file__).with_name("never_sent.txt").read_text("utf-8").splitlines()
-    if not line.startswith("#")
-]
-
 _OPTIONAL_KEY = {
     "name": "Idempotency-Key",
     "in": "header",
@@ -118,7 +105,7 @@ _HEADERS = {
 }
 _PROBLEM = {"$ref": "#/components/schemas/Problem"}
 _ANY_PROBLEM = {
-    "description": "A problem that every operation can have, such as a malformed or too large request, or an overload.",
+    "description": "A problem that every operation can have, such as a malformed or too large request.",
     "content": {MEDIA_TYPE: {"schema": _PROBLEM}},
 }
 
@@ -153,85 +140,75 @@ def _completed(document: dict[str, Any], app: FastAPI) -> dict[str, Any]:
     document["tags"] = [{"name": tag} for tag in tags]
     if app.state.service.webhooks:
         document["webhooks"] = app.state.service.webhooks
-    routes: list[Any] = [route for route in app.routes if isinstance(route, APIRoute)]
-    found = [(r, m, reached_by(*r.calls, reads=m == "GET")) for r in routes for m in r.methods]
-    of_kept = {kind for *_, reached in found if reached.can_wait for kind in reached.refusals}
-    for route, method, reached in found:
-        more = of_kept if ChangedSince in reached.refusals else set()  # an agreement runs them
-        if reached.can_wait:  # the same request of another officer is an agreement
-            more = {*DECIDING_REFUSALS, NotAllowedNow}
-            more |= set() if 202 in route.responses else {AwaitsSecondOfficer}
-        operation = document["paths"][route.path_format][method.lower()]
-        whole = replace(reached, refusals=reached.refusals | more)
-        _complete(operation, route, method, whole, app.state.service.unrecorded)
+    _complete_operations(document["paths"], app)
     return document
 
 
-def _complete(
-    operation: dict[str, Any],
-    route: Any,
-    method: str,
-    reached: Reached,
-    unrecorded: Collection[str],
-) -> None:
-    """Add the problems, headers and the authentication of one operation."""
-    responses = operation["responses"]
-    refusals = {*reached.refusals, *route.allowed.refusals}
-    refusals |= {NoMandate} if route.allowed.tells_systems(method.upper()) else set()
-    for parameter in operation.get("parameters", ()):
-        if parameter["name"] == "cursor":
-            refusals |= {CursorInvalid, TableTooLong}
-        if parameter["name"] == "If-Match":
-            refusals.add(Outdated)
-            parameter["required"] = PreconditionRequired in refusals
-    if responses.pop("422", None):
-        refusals.add(InvalidRequest)
-    if not (route.allowed.public and operation["operationId"] in unrecorded):
-        refusals.add(TooOften)  # each caller with a token has a limit
-    takes_key = method == "POST" and operation["operationId"] not in unrecorded
-    if takes_key:
-        refusals |= {KeyMalformed, KeyUsedDifferently, StillRunning}
+def _complete_operations(paths: dict[str, Any], app: FastAPI) -> None:
+    routes = [route for route in app.routes if isinstance(route, WorkRoute)]
+    declarations = [route.declaration for route in routes]
+    of_approved = {error for one in declarations if one.approval for error in one.errors}
+    for route in routes:
+        method = route.method
+        operation = paths[route.path_format][method.lower()]
+        is_unrecorded = operation["operationId"] in app.state.service.unrecorded
+        ignores_token = route.allowed.public and is_unrecorded
+        errors = route.errors | _approval_errors(route, of_approved)
+        errors |= _input_errors(operation) | {Unavailable}
+        if not ignores_token:  # each caller with a token has a rate limit
+            errors.add(TooOften)
+        _describe_success(operation, route, method)
+        if method == "POST" and not is_unrecorded:
+            errors |= {KeyMalformed, KeyUsedDifferently, StillRunning}
+            operation.setdefault("parameters", []).append(_OPTIONAL_KEY)
+        _describe_errors(operation, errors)
+        operation["security"] = [{}] if route.allowed.public else []
+        if not ignores_token:  # on a public route, a token can show more
+            operation["security"].append({"token": []})
+
+
+def _approval_errors(route: WorkRoute, of_approved: Errors) -> Errors:
+    """The errors of the two-person rule. The same request from a second officer counts as the approval."""
+    if route.declaration.runs_approved:
+        return of_approved
+    if not route.declaration.approval:
+        return set()
+    errors: Errors = {NotAllowedNow, ChangedSince, *DECIDING_ERRORS}
+    return errors if 202 in route.responses else errors | {AwaitsSecondOfficer}
+
+
+def _input_errors(operation: dict[str, Any]) -> Errors:
+    """The errors for malformed input. FastAPI has added its own 422 response if there is any input to validate."""
+    is_validated = operation["responses"].pop("422", None)
     if "requestBody" in operation:
-        refusals |= {BodyUnreadable, InvalidRequest}  # also a file can be missing
-    responses |= _problem_responses(operation["operationId"], refusals)
-    responses["default"] = _ANY_PROBLEM
-    success = responses[min(responses)]
+        return {BodyUnreadable, InvalidRequest}
+    return {InvalidRequest} if is_validated else set()
+
+
+def _describe_success(operation: dict[str, Any], route: WorkRoute, method: str) -> None:
+    success = operation["responses"][min(operation["responses"])]
     if route.is_list:
         success["content"] |= {CSV: {"schema": {"type": "string"}}, XLSX: _BINARY}
         operation.setdefault("parameters", []).append(_SPREADSHEET)
-    has_etag = method == "GET" or "set_version" in reached.headers
-    has_location = route.status_code in (201, 202) and "Location" in reached.headers
-    success["headers"] = {
-        name: _HEADERS[name] | {"description": NEVER_SENT}
-        for kind, name, *ids in _NEVER_SENT
-        if kind == "header" and operation["operationId"] in ids
-    } | {
-        name: _HEADERS[name]
-        for name, is_sent in (("ETag", has_etag), ("Location", has_location))
-        if is_sent
+    sent = {
+        "ETag": method == "GET" or route.declaration.etag,
+        "Location": route.declaration.location,
     }
-    if takes_key:
-        operation.setdefault("parameters", []).append(_OPTIONAL_KEY)
-    operation["security"] = [{"token": []}]
-    if route.allowed.public:  # a token can show more, unless the operation ignores it
-        operation["security"] = (
-            [{}] if operation["operationId"] in unrecorded else [{}, {"token": []}]
-        )
+    success["headers"] = {name: _HEADERS[name] for name, is_sent in sent.items() if is_sent}
 
 
-def _problem_responses(operation_id: str, refusals: Collection[type[Refusal]]) -> dict[str, Any]:
-    """The responses by status. Descriptions list what can happen; schemas also keep the codes that a release listed."""
-    titles = {(str(status_of(kind)), kind.code): kind.title.en for kind in refusals}
-    released = {(s, code) for s, code, *ids in _NEVER_SENT if s.isdigit() and operation_id in ids}
-    responses = {}
-    for status, group in groupby(sorted({*titles, *released}), key=itemgetter(0)):
-        codes = [code for _, code in group]
-        lines = [
-            f"- `{code}`: {titles[status, code]}" for code in codes if (status, code) in titles
-        ]
-        only = {"properties": {"code": {"enum": codes}}}
-        responses[status] = {
-            "description": "\n".join(lines) or NEVER_SENT,
+def _describe_errors(operation: dict[str, Any], errors: Errors) -> None:
+    """Add one response for each status, which lists its error codes."""
+    titles: dict[int, dict[str, str]] = defaultdict(dict)
+    for error in sorted(errors, key=lambda error: (status_of(error), error.code)):
+        titles[status_of(error)][error.code] = error.title.en
+    for status, codes in titles.items():
+        only = {"properties": {"code": {"enum": list(codes)}}}
+        operation["responses"][str(status)] = {
+            "description": "\n".join(f"- `{code}`: {title}" for code, title in codes.items()),
             "content": {MEDIA_TYPE: {"schema": {"allOf": [_PROBLEM, only]}}},
         }
-    return responses
+    operation["responses"]["default"] = _ANY_PROBLEM
+    for parameter in operation.get("parameters", ()):
+        if parameter["name"] == "If-Match":
+            parameter["required"] = PreconditionRequired in errors

@@ -12,6 +12,7 @@ from shared.db.calendars import end_calendar, open_calendar, owner_of
 from shared.db.mandates import Represented
 from shared.db.transaction import Reading
 from shared.http.access import PUBLIC_ACCESS, Access
+from shared.http.declarations import declares
 from shared.http.dependencies import CurrentActor, CurrentReading, CurrentWork, PublicUrl
 from shared.http.route import WorkRoute
 from shared.http.strict import NOT_A_NUMBER, Body
@@ -178,6 +179,7 @@ def _add_calendar(router: APIRouter, service: str, allowed: Access, coming: Comi
         summary="Read a calendar",
         dependencies=everyone,
     )
+    @declares(NotFound)
     async def read_calendar(
         secret: Annotated[str, Path(pattern=RANDOM)],
         request: Request,

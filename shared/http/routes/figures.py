@@ -75,7 +75,7 @@ def figures_router(service: str, figures: Figures, *readers: Role) -> APIRouter:
         last = to_day or await reading.read_today()
         first = from_day or last - A_YEAR
         days: dict[str, Any] = {"from_day": first, "to_day": last}
-        row = await reading.row(
+        row = await reading.one(
             COUNTS, **days, since=start_of(first, reading.zone), until=end_of(last, reading.zone)
         )
         found = [FigureOut(name=name, count=row._mapping[name]) for name in figures]

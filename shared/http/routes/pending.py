@@ -12,6 +12,7 @@ from shared.db.mandates import Represented
 from shared.db.rows import from_row
 from shared.db.transaction import Reading, Work
 from shared.http.access import Access, role
+from shared.http.declarations import declares
 from shared.http.dependencies import CurrentActor, CurrentReading, CurrentWork, id_path
 from shared.http.etags import IfMatch, set_version
 from shared.http.kept_requests import PendingActOut, check_action, run_pending, shown_act
@@ -23,7 +24,14 @@ from shared.http.views import sent
 from shared.kernel.actor import TOKEN_ROLES, Actor, Role, Scope
 from shared.kernel.agenda import Due, Span
 from shared.kernel.headers import JSON, media_type_in
-from shared.kernel.pending import PendingAct, PendingAction
+from shared.kernel.lifecycle import NotAllowedNow
+from shared.kernel.pending import (
+    DECIDING_ERRORS,
+    ChangedSince,
+    NotYourAct,
+    PendingAct,
+    PendingAction,
+)
 
 _OFFICERS = role(*(TOKEN_ROLES - {Role.OPERATOR}))
 OFFICERS = [Depends(_OFFICERS)]
@@ -122,6 +130,7 @@ def _add_decisions(router: APIRouter, service: str) -> None:
     @router.post(
         "/{act_id}/agreement", name=f"agree_in_{service}", summary="Agree with an act", **common
     )
+    @declares(NotAllowedNow, ChangedSince, *DECIDING_ERRORS, runs_approved=True)
     async def agree(
         act_id: ActId, request: Request, work: CurrentWork, expected: IfMatch
     ) -> PendingActOut | Response:
@@ -134,6 +143,7 @@ def _add_decisions(router: APIRouter, service: str) -> None:
     @router.post(
         "/{act_id}/declining", name=f"decline_in_{service}", summary="Decline an act", **common
     )
+    @declares(NotAllowedNow, *DECIDING_ERRORS)
     async def decline(
         act_id: ActId, body: DeclineAct, request: Request, work: CurrentWork
     ) -> PendingActOut:
@@ -143,6 +153,7 @@ def _add_decisions(router: APIRouter, service: str) -> None:
     @router.post(
         "/{act_id}/retraction", name=f"retract_in_{service}", summary="Take an act back", **common
     )
+    @declares(NotAllowedNow, NotYourAct)
     async def retract(act_id: ActId, request: Request, work: CurrentWork) -> PendingActOut:
         """For the officer who entered it."""
         return await _end(request, work, act_id, PendingAction.RETRACTION, None)

@@ -96,7 +96,7 @@ class Metrics:
     async def gauges(self) -> dict[str, float]:
         """The gauges by name, read from the database."""
         async with self._database.read() as reading:
-            row = await reading.row("""
+            row = await reading.one("""
                 SELECT
                   (SELECT count(*) FROM outgoing_events WHERE published_at IS NULL) AS outgoing_waiting,
                   (SELECT coalesce(extract(epoch FROM clock_timestamp() - min(recorded_at)), 0)

@@ -92,7 +92,13 @@ class RecordingMiddleware:
         headers = dict(scope["headers"])
         if scope["method"] == "OPTIONS" and b"access-control-request-method" in headers:
             await self._allowing(Headers(scope=scope))(scope, receive, send)
-            return
+        else:
+            await self._handle(scope, receive, send, headers)
+
+    async def _handle(
+        self, scope: Scope, receive: Receive, send: Send, headers: dict[bytes, bytes]
+    ) -> None:
+        """Run a request with its id and span, add the common headers, and answer an unexpected exception."""
         given = headers.get(b"x-request-id", b"").decode("latin-1")
         current = given if _REQUEST_ID.match(given) else new_id("req")
         trace = headers.get(b"traceparent", b"").decode("latin-1")

@@ -142,12 +142,12 @@ def _apply(
             image.entrypoint = json.loads(value)
         case "STOPSIGNAL":
             image.stop_signal = value
+        case "COPY" | "RUN" if not is_new:
+            pass
         case "COPY":
-            if is_new:
-                _copy(image, context, value.split())
+            _copy(image, context, value.split())
         case "RUN":
-            if is_new:
-                _run(image, value, arguments)
+            _run(image, value, arguments)
         case _:
             raise Refused(f"unknown instruction in the Dockerfile: {instruction}")
 

@@ -37,19 +37,28 @@ def letters_about_list(earlier: Sequence[InitiatingUnit], founding: Founding) ->
     before, after = ({u.identifier: u for u in units} for units in (earlier, founding.units))
     dropped = [unit for unit in earlier if unit.identifier not in after]
     entered = [unit for unit in founding.units if not unit.is_as(before.get(unit.identifier))]
-    for unit in entered if dropped or entered else founding.unsigned:
-        old = before.get(unit.identifier)
-        for address in unit.signs_at:
-            had_signed = old and old.signed_at and address in old.signs_at
-            yield Letter("entry_changed" if had_signed else "asked", address, unit)
+    is_changed = bool(dropped or entered)
+    for unit in entered if is_changed else founding.unsigned:
+        yield from _requests_to_sign(unit, before.get(unit.identifier))
     for unit in earlier:
         new = after.get(unit.identifier)
-        for address in _left_out(unit, new):
-            yield Letter("dropped", address, unit)
-        if new and unit.signed_at and new.is_as(unit) and (dropped or entered):
-            reason: Reason = "list_changed" if new.signed_at else "asked"
-            for address in new.signs_at:
-                yield Letter(reason, address, new, _names(dropped), _names(entered))
+        yield from (Letter("dropped", address, unit) for address in _left_out(unit, new))
+        if is_changed and new and unit.signed_at and new.is_as(unit):
+            yield from _news_for_signatory(new, _names(dropped), _names(entered))
+
+
+def _requests_to_sign(unit: InitiatingUnit, old: InitiatingUnit | None) -> Iterator[Letter]:
+    """An address that had signed the ``old`` entry is told that the entry has changed."""
+    signed_at = old.signs_at if old and old.signed_at else ()
+    for address in unit.signs_at:
+        yield Letter("entry_changed" if address in signed_at else "asked", address, unit)
+
+
+def _news_for_signatory(unit: InitiatingUnit, dropped: str, entered: str) -> Iterator[Letter]:
+    """A unit that had signed hears who else has changed. It is asked again if its signature no longer counts."""
+    reason: Reason = "list_changed" if unit.signed_at else "asked"
+    for address in unit.signs_at:
+        yield Letter(reason, address, unit, dropped, entered)
 
 
 def _left_out(old: InitiatingUnit, new: InitiatingUnit | None) -> list[str]:

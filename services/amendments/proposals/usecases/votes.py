@@ -3,13 +3,12 @@
 import secrets
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import Any
 
 from services.amendments.proposals.domain.vote import SALT_BYTES, Choice, Link, Vote, VoteChain
 from services.amendments.proposals.errors import NotOnTheRoll, OfficerVotes, RosterNotReady
 from services.amendments.proposals.store import votes
 from services.amendments.proposals.store.votes import LockedBallot, Voter
-from shared.db.transaction import Reading, Work
+from shared.db.transaction import Work
 from shared.kernel.actor import Actor, Subject, member_of, subject_of
 from shared.kernel.errors import NotFound, Refusal
 
@@ -52,14 +51,6 @@ async def take_votes(
     if ballot.chain is not None and batch.entered:
         await votes.enter_votes(work, proposal_id, ballot.chain, batch.entered, batch.replaced)
     return answers
-
-
-async def own_votes(reading: Reading, proposal_id: str, actor: Actor) -> Sequence[Any]:
-    """The rows of all votes of the caller's unit, newest first. Raises NotFound if the unit has not voted."""
-    rows = await votes.votes_of(reading, proposal_id, member_of(actor))
-    if not rows:
-        raise NotFound
-    return rows
 
 
 class _Batch:

@@ -1,6 +1,6 @@
 """Effects of a docket entry on the deadlines of its matter, requests for more time, and reminders."""
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 from datetime import date, datetime, timedelta
 from typing import Any
@@ -50,44 +50,82 @@ def deadlines_after(
     restarts a term only in turn, and extends it only if all parties ask for that. A restart never shortens an extended
     deadline. In a case that waits, terms count from the day on which it goes on.
     """
-    rule, today = matter.procedure.rules[action], goes_on(matter, civil_day(now, zone))
+    entered_on = civil_day(now, zone)
     running = {key: d for key, d in matter.deadlines.items() if d.is_running}
     if isinstance(said, Extension) and said.deadline == WAITING:
-        in_time = (d for d in running.values() if d.ends_at > now)  # the timer can be behind
-        days = {
-            d.rule: last_day_after(matter, d, said.until, civil_day(now, zone)) for d in in_time
+        moved = {
+            key: rulebook.working_day(last_day_after(matter, deadline, said.until, entered_on))
+            for key, deadline in running.items()
+            if deadline.ends_at > now  # the timer can be behind
         }
-        days = {key: rulebook.working_day(day) for key, day in days.items()}
-        return list(_running(days, said.until, rulebook, zone))
-    met = set(running if RUNNING in rule.meets else rule.meets)
+        return list(_running(moved, said.until, rulebook, zone))
+    today = goes_on(matter, entered_on)
+    met = _met_by(matter, action, said, running)
+    last_days = _started_by(matter, action, said, party, running, rulebook, today)
+    for key in (running.keys() & last_days) - met:
+        last_days[key] = max(last_days[key], running[key].due_on)
+    last_days |= _moved_by(matter, said, party, rulebook, today)
+    changed = {key: replace(running[key], met_at=now) for key in met}
+    changed |= {d.rule: d for d in _running(last_days, today, rulebook, zone)}
+    return list(changed.values())
+
+
+def _met_by(matter: Matter, action: Action, said: Said, running: Collection[str]) -> set[str]:
+    """The running deadlines that an entry meets."""
+    meets = matter.procedure.rules[action].meets
+    met = {key for key in running if RUNNING in meets or key in meets}
     if isinstance(said, Statement) and not said.complete:
         met &= ORGAN_DEADLINES
     if action is Action.RESPONSE and open_reopening(matter):
         met -= {RECONSIDERATION}  # an answer to the organ does not give up the unit's own request
-    changed = {key: replace(running[key], met_at=now) for key in met if key in running}
-    started = running if RUNNING in rule.starts else rule.starts
-    if RUNNING in rule.starts and _took_last_step(matter, party):
-        started = ()
-    used = {ONLY_IN_TIME.get(entry.action) for entry in matter.entries}  # each remedy exists once
-    if isinstance(said, Reconsideration):
-        used = set() if can_ask_after(matter, said) else {RECONSIDERATION}
-    if not matter.holders_of(Capacity.REPORTER):
-        used.add(ONLY_IN_TIME[Action.OBJECTION])  # nobody can object about a tip
-    last_days = {key: rulebook.last_day(key, today) for key in started if key not in used}
+    return met
+
+
+def _started_by(
+    matter: Matter,
+    action: Action,
+    said: Said,
+    party: str | None,
+    running: Collection[str],
+    rulebook: Rulebook,
+    today: date,
+) -> dict[str, date]:
+    """The last days of the deadlines that an entry starts or restarts."""
+    started: Collection[str] = matter.procedure.rules[action].starts
+    if RUNNING in started:
+        started = () if _took_last_step(matter, party) else running
     if isinstance(said, Question) and said.due_on:
-        last_days = dict.fromkeys(started, said.due_on)
-    for key in (running.keys() & last_days) - met:
-        last_days[key] = max(last_days[key], running[key].due_on)
-    if isinstance(said, Extension | ExtensionRequest):
-        last_days[said.deadline] = said.until
-    if isinstance(said, Extension) and party:
-        agreed, due_on = agreed_last_day(matter, said, party), running[said.deadline].due_on
-        last_days = {said.deadline: agreed} if agreed and agreed > due_on else {}
-    if isinstance(said, ExtensionRefusal):
-        left = rulebook.working_day(last_day_if_refused(matter, said.deadline, today))
-        last_days[said.deadline] = min(left, running[said.deadline].due_on)
-    changed |= {d.rule: d for d in _running(last_days, today, rulebook, zone)}
-    return list(changed.values())
+        return dict.fromkeys(started, said.due_on)
+    closed = _closed_remedies(matter, said)
+    return {key: rulebook.last_day(key, today) for key in started if key not in closed}
+
+
+def _closed_remedies(matter: Matter, said: Said) -> set[str]:
+    """The deadlines of remedies that do not start again. Each exists once, unless a review adds to a decision."""
+    if isinstance(said, Reconsideration):
+        closed = set() if can_ask_after(matter, said) else {RECONSIDERATION}
+    else:
+        closed = {ONLY_IN_TIME[e.action] for e in matter.entries if e.action in ONLY_IN_TIME}
+    if not matter.holders_of(Capacity.REPORTER):
+        closed.add(ONLY_IN_TIME[Action.OBJECTION])  # nobody can object about a tip
+    return closed
+
+
+def _moved_by(
+    matter: Matter, said: Said, party: str | None, rulebook: Rulebook, today: date
+) -> dict[str, date]:
+    """The new last day after an extension, a request for one, or its refusal."""
+    match said:
+        case Extension(deadline=key) if party:
+            agreed = agreed_last_day(matter, said, party)
+            return {key: agreed} if agreed and agreed > matter.deadlines[key].due_on else {}
+        case Extension(deadline=key) | ExtensionRequest(deadline=key):
+            return {key: said.until}
+        case ExtensionRefusal(deadline=key):
+            left = rulebook.working_day(last_day_if_refused(matter, key, today))
+            # If the unit asked for a day off, the next working day would give it more than it asked for.
+            return {key: min(left, matter.deadlines[key].due_on)}
+    return {}
 
 
 def _running(

@@ -1,12 +1,14 @@
 """Queries for what needs the attention of officers but has no deadline."""
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 from typing import Any
 
 from sqlalchemy import ColumnElement, literal_column, text
 
 from services.cases.docket.domain.lifecycle import ENDED, HANDLERS, OVER, PROCEDURES, WAITING
 from services.cases.docket.store.outsiders import listed
+from shared.db.rows import from_rows
 from shared.db.transaction import Reading, Work
 
 
@@ -48,9 +50,14 @@ _BY_MANDATE = text(
 )
 
 
-async def conflicts_by(reading: Reading, representative_ids: Sequence[str]) -> Sequence[Any]:
+async def conflicts_by(
+    reading: Reading, representative_ids: Sequence[str]
+) -> list[tuple[str, str]]:
     """The ``matter_id`` and the ``holder`` of each conflict of interest that these mandates cause."""
-    return await reading.rows(_BY_MANDATE, ids=representative_ids)
+    return [
+        (row.matter_id, row.holder)
+        for row in await reading.rows(_BY_MANDATE, ids=representative_ids)
+    ]
 
 
 _IN_MEDIATIONS = text(
@@ -62,6 +69,14 @@ async def count_conflicts_of_mediator(reading: Reading, holder: str) -> int:
     """The number of mediations in which this person has got a mandate from a party."""
     count: int = await reading.value(_IN_MEDIATIONS, holder=holder)
     return count
+
+
+@dataclass(frozen=True, slots=True)
+class Alert:
+    """A matter that needs the attention of an officer, and the rule that says why."""
+
+    matter_id: str
+    rule: str
 
 
 _OPEN_ALERTS = text(
@@ -82,10 +97,10 @@ _OPEN_ALERTS = text(
 )
 
 
-async def open_alerts(reading: Reading) -> Sequence[Any]:
+async def open_alerts(reading: Reading) -> list[Alert]:
     """The ``matter_id`` and the ``rule`` of each alert that no officer has answered.
 
     A colleague's note answers a conflict of interest, and so does a mediator's session with the parties. Any entry of an officer
     answers a unit's submission in a suspended case.
     """
-    return await reading.rows(_OPEN_ALERTS)
+    return from_rows(Alert, await reading.rows(_OPEN_ALERTS))

@@ -5,7 +5,7 @@ from collections.abc import Collection, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from datetime import date
-from typing import Any, TypeVar
+from typing import TypeVar
 
 from services.cases.docket.domain.acts import NOTHING, Due, Said
 from services.cases.docket.domain.lifecycle import DISPUTE, Action, Capacity, Rule
@@ -20,6 +20,7 @@ from services.cases.docket.errors import DayUnknown, WrongCapacity
 from services.cases.docket.store.matters import get_matter, lock_matter, text_of
 from services.cases.docket.store.roster import members_among
 from services.cases.docket.store.watched_days import (
+    WatchedDay,
     days_of,
     matters_watching,
     save_days,
@@ -60,18 +61,14 @@ async def review_day(
     if not own:
         raise WrongCapacity
     closes = closing(matter.procedure, own)
-    days = (
-        day for day in await days_of(work, matter_id) if "{number}.{line}".format(**day) == line
-    )
+    days = (day for day in await days_of(work, matter_id) if f"{day.number}.{day.line}" == line)
     day = next(days, None)
-    if day is None or not (closes or own.intersection(day["visible_to"])):
+    if day is None or not (closes or own.intersection(day.visible_to)):
         raise DayUnknown
     if closes:
-        await save_days(work, {**day, "closed_at": work.now if is_done else None})
-    readers = frozenset(map(Capacity, day["visible_to"])) - {Capacity.AUTHORITY}
-    content = replace(
-        content, more={"watched_day": line, "words": day["words"], "is_done": is_done}
-    )
+        await save_days(work, replace(day, closed_at=work.now if is_done else None))
+    readers = day.visible_to - {Capacity.AUTHORITY}
+    content = replace(content, more={"watched_day": line, "words": day.words, "is_done": is_done})
     return await carry_out(
         work, matter, Action.REMINDER, actor, content, Rule(own, readers, (), ())
     )
@@ -80,9 +77,7 @@ async def review_day(
 async def remind_of_days(work: Work, matter_id: str) -> bool:
     """Remind the units of the lines of a matter whose reminder is due. Returns True if there were any."""
     matter = await lock_matter(work, matter_id)
-    due = [
-        d for d in await days_of(work, matter_id) if d["remind_at"] and d["remind_at"] <= work.now
-    ]
+    due = [d for d in await days_of(work, matter_id) if d.remind_at and d.remind_at <= work.now]
     await save_days(work, *due)
     await _tell(work, matter, due)
     return bool(due)
@@ -92,12 +87,12 @@ async def move_days(work: Work, moves: Mapping[date, date]) -> None:
     """Move lines off the days that have become days off. Closed ones move too, because they can be opened again."""
     for id in await matters_watching(work, list(moves)):
         matter, days = await lock_matter(work, id), await days_of(work, id)
-        moved = [{**day, "due_on": moves[day["due_on"]]} for day in days if day["due_on"] in moves]
+        moved = [replace(day, due_on=moves[day.due_on]) for day in days if day.due_on in moves]
         await save_days(work, *moved)
-        await _tell(work, matter, [day for day in moved if not day["closed_at"]])
+        await _tell(work, matter, [day for day in moved if not day.closed_at])
 
 
-async def _tell(work: Work, matter: Matter, days: Collection[Mapping[str, Any]]) -> None:
+async def _tell(work: Work, matter: Matter, days: Collection[WatchedDay]) -> None:
     """One notice for each day. A member that has settled its part and left the dispute still owes its terms."""
     left = {
         p.holder: p.until for p in matter.participants if p.capacity is Capacity.PARTY and p.until
@@ -105,9 +100,9 @@ async def _tell(work: Work, matter: Matter, days: Collection[Mapping[str, Any]])
     members = await members_among(work, list(left)) if left else ()
     told: dict[date, set[str]] = {}
     for day in days:
-        units = told.setdefault(day["due_on"], set())
-        units.update(matter.recipients_of(day["visible_to"], None))
-        units.update(u for u in members if matter.entries[day["number"] - 1].entered_at <= left[u])
+        units = told.setdefault(day.due_on, set())
+        units.update(matter.recipients_of(day.visible_to, None))
+        units.update(u for u in members if matter.entries[day.number - 1].entered_at <= left[u])
     for due_on, units in told.items():
         if units:
             await tell_units(work, matter, sorted(units), NOTHING, [], Due(due_on=due_on))
@@ -142,7 +137,7 @@ async def _broken_terms(work: Work, dispute: Matter, units: Collection[str]) -> 
     """What was agreed, is over and is not done. A day that one side has named alone is no evidence."""
     agreed = {entry.number for entry in settlements_known_to(dispute, units)}
     return [
-        day["words"]
+        day.words
         for day in await days_of(work, dispute.id)
-        if day["number"] in agreed and not day["closed_at"] and day["due_on"] < work.today
+        if day.number in agreed and not day.closed_at and day.due_on < work.today
     ]

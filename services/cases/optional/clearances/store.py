@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from sqlalchemy import bindparam, select
+from sqlalchemy import Row, bindparam, select
 
 from services.cases.optional.clearances.domain import Conduct
 from services.cases.optional.clearances.tables import clearances
@@ -41,7 +41,7 @@ async def add_clearance(work: Work, clearance_id: str, member_id: str, original:
     await work.add(clearances, {**row, "issued_at": work.now})
 
 
-async def get_clearance(reading: Reading, member_id: str, clearance_id: str) -> Any:
+async def get_clearance(reading: Reading, member_id: str, clearance_id: str) -> Row[Any]:
     """The row of a clearance of this unit. Raises NotFound."""
     row = await reading.row(
         "SELECT original, issued_at FROM clearances WHERE id = :id AND member_id = :member_id",

@@ -3,9 +3,6 @@
 from collections.abc import Sequence
 from dataclasses import asdict
 from datetime import datetime
-from typing import Any
-
-from sqlalchemy import Row
 
 from services.membership.applications import store
 from services.membership.applications.domain.application import (
@@ -31,7 +28,7 @@ from services.membership.register.domain.period import AccessionBasis
 from services.membership.register.domain.rules import checked_identifier
 from services.membership.register.store import members
 from services.membership.register.usecases import lock_register
-from shared.db.files import Upload
+from shared.db.files import StoredFile, Upload
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Work
 from shared.kernel.actor import Actor, Issuer, Role, Subject, subject_of
@@ -154,7 +151,7 @@ async def file_mandate(
 
 async def add_document(
     work: Work, application_id: str, applicant: Actor, title: str, upload: Upload
-) -> Row[Any]:
+) -> StoredFile:
     """Add a document to an application in progress. Returns its row."""
     application = await _locked_application(work, application_id, applicant, ANY_VERSION)
     count = await store.count_documents(work, application_id)

@@ -5,10 +5,17 @@ from typing import Annotated, Any
 from fastapi import APIRouter, Depends, Response
 from sqlalchemy import Row
 
+from services.membership.applications.errors import ReasonsMissing
 from services.membership.bulletins.domain import ONE_DAY
 from services.membership.mandates import store, usecases
 from services.membership.mandates.api.representatives import CurrentMandatesDesk, MandatesDesk
 from services.membership.mandates.domain import actions_on_codes
+from services.membership.mandates.errors import (
+    AllRepresented,
+    AlreadyReleased,
+    ClaimCodeNotValid,
+    ClaimedByIssuer,
+)
 from services.membership.mandates.schemas import (
     Claim,
     ClaimCodeOut,
@@ -19,17 +26,31 @@ from services.membership.mandates.schemas import (
     RepresentativeOut,
 )
 from services.membership.members.domain.extras import OF_UNIT
+from services.membership.members.errors import SecondRegistrarNeeded
 from services.membership.register.api import REGISTRAR, REGISTRAR_OF_PUBLIC, MemberId
 from services.membership.register.domain.rules import kept_from_concerned
+from services.membership.register.errors import (
+    MandateTermNotValid,
+    NotMember,
+    NotTheLegalRepresentative,
+    ParticularsBackDated,
+    ParticularsNotValid,
+    ScopesNotOfKind,
+    SubjectHasMandate,
+)
 from services.membership.register.store import second_registrar
 from shared.http.access import SIGNED_IN
+from shared.http.declarations import declares
 from shared.http.dependencies import id_path
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import WorkRoute
 from shared.http.spreadsheet import CSV, as_csv
 from shared.http.views import SubjectOut
 from shared.http.withheld import WithheldOut
+from shared.kernel.errors import NotFound
+from shared.kernel.pending import OfficerIsConcerned
 from shared.kernel.terms import civil_day
+from shared.kernel.versions import Outdated
 
 ImportId = Annotated[str, id_path("imp")]
 
@@ -51,6 +72,7 @@ CODES_RESPONSE: dict[int | str, Any] = {201: {"content": {CSV: {"schema": {"type
     status_code=201,
     summary="Issue a claim code",
 )
+@declares(NotFound, NotMember, Outdated, ReasonsMissing)
 async def issue_claim_code(
     member_id: MemberId, desk: CurrentMandatesDesk, body: IssueClaimCode | None = None
 ) -> ClaimCodeOut:
@@ -76,6 +98,7 @@ async def issue_claim_code(
     response_class=Response,
     responses=CODES_RESPONSE,
 )
+@declares(AllRepresented, Outdated, location=True)
 async def issue_claim_codes(import_id: ImportId, desk: CurrentMandatesDesk) -> Response:
     """A CSV file with a code for each member of the list for which no one can act yet. Earlier codes stay valid.
 
@@ -92,6 +115,7 @@ async def issue_claim_codes(import_id: ImportId, desk: CurrentMandatesDesk) -> R
     response_class=Response,
     responses=CODES_RESPONSE,
 )
+@declares(AllRepresented, Outdated, location=True)
 async def issue_missing_claim_codes(body: IssueClaimCodes, desk: CurrentMandatesDesk) -> Response:
     """A CSV file with a code for each member for which no one can act yet. Earlier codes stay valid, unless you end them.
 
@@ -133,6 +157,16 @@ async def list_named_representatives(
     dependencies=[Depends(REGISTRAR)],
     summary="Release claim codes",
 )
+@declares(
+    AlreadyReleased,
+    MandateTermNotValid,
+    NotTheLegalRepresentative,
+    OfficerIsConcerned,
+    Outdated,
+    ScopesNotOfKind,
+    SecondRegistrarNeeded,
+    SubjectHasMandate,
+)
 async def release_claim_codes(batch_id: BatchId, desk: CurrentMandatesDesk) -> ClaimCodesOut:
     """Another registrar than the issuer agrees. The codes can be used from now on.
 
@@ -147,6 +181,21 @@ async def release_claim_codes(batch_id: BatchId, desk: CurrentMandatesDesk) -> C
     dependencies=[Depends(SIGNED_IN)],
     status_code=201,
     summary="Redeem a claim code or an invitation",
+)
+@declares(
+    ClaimCodeNotValid,
+    ClaimedByIssuer,
+    MandateTermNotValid,
+    NotFound,
+    NotMember,
+    NotTheLegalRepresentative,
+    Outdated,
+    ParticularsBackDated,
+    ParticularsNotValid,
+    ScopesNotOfKind,
+    SubjectHasMandate,
+    etag=True,
+    location=True,
 )
 async def claim_membership(body: Claim, desk: CurrentMandatesDesk) -> RepresentativeOut:
     """The caller becomes a representative of the member: with a registrar's code, its legal representative."""

@@ -1,10 +1,10 @@
 """Corrections, ended mandates, endings and claim codes that wait for a second registrar, and who has an interest in them."""
 
 from collections.abc import Sequence
-from typing import Any
+from dataclasses import dataclass
+from datetime import datetime
 
-from sqlalchemy import Row
-
+from shared.db.rows import from_rows
 from shared.db.transaction import Reading
 from shared.kernel.actor import Subject
 
@@ -41,13 +41,27 @@ async def batches_about(reading: Reading, units: Sequence[str]) -> frozenset[str
     return frozenset(row.batch_id for row in rows)
 
 
-async def waiting_entries(reading: Reading) -> Sequence[Row[Any]]:
+@dataclass(frozen=True, slots=True)
+class WaitingEntry:
+    """An entry that waits for a second registrar. ``units``: those that it concerns."""
+
+    path: str
+    since: datetime
+    units: list[str]
+    entered_by: str
+    legal_name_zh: str | None
+    legal_name_en: str | None
+
+
+async def waiting_entries(reading: Reading) -> list[WaitingEntry]:
     """All that waits: its ``path``, ``since`` when, the ``units`` concerned, and the names of the first, unless there are many.
 
     ``entered_by`` is a subject as text.
     """
-    return await reading.rows(
-        """
+    return from_rows(
+        WaitingEntry,
+        await reading.rows(
+            """
         WITH entries AS (
             SELECT 'members/' || id AS path, updated_at AS since, ARRAY[id, correction ->> 'exchanged_with']::text[] AS units, id AS named,
                    concat(correction #>> '{entered_by,issuer}', ' ', correction #>> '{entered_by,sub}') AS entered_by
@@ -82,4 +96,5 @@ async def waiting_entries(reading: Reading) -> Sequence[Row[Any]]:
             ORDER BY valid_from DESC, entered_version DESC LIMIT 1
         ) names ON true
         """
+        ),
     )

@@ -3,9 +3,6 @@
 from dataclasses import replace
 from datetime import datetime
 from math import ceil
-from typing import Any
-
-from sqlalchemy import Row
 
 from services.notifications.circulars.domain.circular import (
     Circular,
@@ -21,8 +18,11 @@ from services.notifications.circulars.errors import (
     RosterNotReady,
 )
 from services.notifications.circulars.store import circulars, reach
-from services.notifications.circulars.store.addressees import Acknowledgements, addressees
+from services.notifications.circulars.store.addressees import (
+    outstanding_units,
+)
 from services.notifications.circulars.store.circulars import copy_documents, documents_of
+from services.notifications.circulars.store.reach import AwaitedAcknowledgement
 from services.notifications.circulars.tables import CIRCULAR_FILES
 from services.notifications.circulars.usecases.blocking import tell_of_correction
 from services.notifications.circulars.usecases.replies import keep_replies
@@ -32,9 +32,8 @@ from services.notifications.notices.domain.numbering import CIRCULARS
 from services.notifications.notices.store import notices
 from shared.contracts.base import units_by_event
 from shared.contracts.notifications import AcknowledgementDue, CircularNotSentToAll, FormerUnit
-from shared.db.files import Upload
+from shared.db.files import StoredFile, Upload
 from shared.db.roster import watermark
-from shared.db.rows import from_row
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Reading, Work
 from shared.kernel.actor import Actor, Subject, subject_of
@@ -68,12 +67,12 @@ async def edit_circular(
 
 async def preview_circular(reading: Reading, circular_id: str) -> Preview:
     """Preview the notice of a circular and the number of members that it would go to."""
-    row = await reach.circular_with_reach(reading, circular_id)
-    preview = from_row(Circular, row).preview(
-        register_version=row.watermark,
-        reach=row.addressed,
+    found = await reach.get_reach(reading, circular_id)
+    preview = found.circular.preview(
+        register_version=found.watermark,
+        reach=found.addressed,
         rulebook=await rulebook_in_force(reading),
-        today=row.today,
+        today=found.today,
     )
     titles = [row.title for row in await documents_of(reading, circular_id)]
     return replace(preview, body=with_documents(preview.body, titles))
@@ -122,7 +121,7 @@ async def correct_circular(
     return correction
 
 
-async def add_document(work: Work, circular_id: str, title: str, upload: Upload) -> Row[Any]:
+async def add_document(work: Work, circular_id: str, title: str, upload: Upload) -> StoredFile:
     """Add a file to a draft. Returns its row."""
     circular = await circulars.lock_circular(work, circular_id)
     circular.check_takes_document(len(await documents_of(work, circular_id)))
@@ -201,11 +200,11 @@ async def remind_to_acknowledge(work: Work) -> int:
     circular = await circulars.lock_circular_to_remind(work)
     if circular is None:
         return 0
-    row = await reach.circular_with_reach(work, circular.id)
+    awaited = await reach.get_awaited(work, circular.id)
     rulebook = await rulebook_in_force(work)
-    circular.remind_on = next_reminder(row.acknowledge_by.on, work.today, rulebook)
+    circular.remind_on = next_reminder(awaited.due_on, work.today, rulebook)
     await circulars.save_circular(work, circular)
-    await ask_to_acknowledge(work, circular, row)
+    await ask_to_acknowledge(work, circular, awaited)
     return 1
 
 
@@ -217,24 +216,24 @@ async def remind_of_circular(work: Work, circular_id: str, expected: Expected) -
         midnight = end_of(work.today, work.zone)
         raise RemindedToday(retry_after=ceil((midnight - work.now).total_seconds()))
     await circulars.save_circular(work, circular)
-    await ask_to_acknowledge(work, circular, await reach.circular_with_reach(work, circular_id))
+    await ask_to_acknowledge(work, circular, await reach.get_awaited(work, circular_id))
     return circular
 
 
-async def ask_to_acknowledge(work: Work, circular: Circular, row: Any) -> None:
-    """``row``: the circular with its notice."""
-    rows = await work.rows(
-        addressees(circular.content.audience.kind, Acknowledgements.OUTSTANDING), id=row.notice_id
-    )
+async def ask_to_acknowledge(
+    work: Work, circular: Circular, awaited: AwaitedAcknowledgement
+) -> None:
+    """Remind the members that have not acknowledged the circular."""
+    units = await outstanding_units(work, circular.content.audience.kind, awaited.notice_id)
     await work.announce(
         *(
             AcknowledgementDue(
                 circular_id=circular.id,
                 circular_number=circular.number,
-                acknowledge_by=row.acknowledge_by.on,
+                acknowledge_by=awaited.due_on,
                 members=some,
             )
-            for some in units_by_event([row.member_id for row in rows])
+            for some in units_by_event(units)
         )
     )
 

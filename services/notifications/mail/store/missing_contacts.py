@@ -1,6 +1,7 @@
 """Contact addresses that do not exist, as mail servers say, and what the registrars know of them."""
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
@@ -42,13 +43,26 @@ async def save_missing(work: Work, contact: MissingContact) -> None:
     await work.save(missing_contacts, to_row(missing_contacts, contact))
 
 
-async def untold(work: Work) -> Sequence[Any]:
-    """The contact addresses that may be dead, and of which the registrars have not heard.
+@dataclass(frozen=True, slots=True)
+class SuspectContact:
+    """A contact address that may be dead. ``is_disabled``: a server gave the code for that.
 
-    ``is_disabled``: a server gave the code for it. ``others``, ``reached``: see ``MissingContact.is_dead``.
+    ``others``, ``reached``: see ``MissingContact.is_dead``.
     """
+
+    contact: MissingContact
+    member_id: str
+    legal_name_zh: str
+    legal_name_en: str
+    is_disabled: bool
+    others: int
+    reached: int
+
+
+async def untold(work: Work) -> list[SuspectContact]:
+    """The contact addresses that may be dead, and of which the registrars have not heard."""
     # An address that is disabled without a refusal was disabled by the first release, which did not record why.
-    return await work.rows("""
+    rows = await work.rows("""
         SELECT e.id AS endpoint_id, e.member_id, e.url, e.status = 'disabled' AS is_disabled,
                coalesce(m.since, e.updated_at) AS since, coalesce(m.latest_at, e.updated_at) AS latest_at,
                p.legal_name_zh, p.legal_name_en, near.others, near.reached
@@ -67,6 +81,10 @@ async def untold(work: Work) -> Sequence[Any]:
           AND (e.status = 'disabled' AND own.refusal IS NOT NULL OR e.status = 'active' AND m.since IS NOT NULL)
         ORDER BY e.id
         """)
+    return [
+        from_row(SuspectContact, row, contact=from_row(MissingContact, row, told_at=None))
+        for row in rows
+    ]
 
 
 async def note_told(work: Work, contact: MissingContact) -> bool:

@@ -4,7 +4,6 @@ import random
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 from email.utils import parseaddr
-from typing import Any
 from urllib.parse import urlsplit
 
 from services.notifications.association.store import association_at
@@ -16,6 +15,7 @@ from services.notifications.mail.domain.email_layout import (
 )
 from services.notifications.mail.outbound import Mailer
 from services.notifications.mail.store import last_contacts, letters, officer_emails
+from services.notifications.mail.store.letters import QueuedEmail
 from services.notifications.mail.store.mailbox import note_probe, sendable, spare_attempts
 from services.notifications.mail.store.mandates import find_mandate, with_recent_news
 from services.notifications.mail.store.notice_letters import gets_it_as_contact
@@ -86,7 +86,7 @@ class LetterBox:
             await _record(work, taken, answer)
         return answer.mailbox_fault is None
 
-    async def _email_of(self, work: Work, taken: Any) -> bytes | None:
+    async def _email_of(self, work: Work, taken: QueuedEmail) -> bytes | None:
         """The e-mail of a letter. None if its addressee must not get it any more."""
         if taken.notice_id is not None and taken.representative_id is not None:
             return await self._notice_in(work, taken)
@@ -104,16 +104,18 @@ class LetterBox:
         email = laid_out(texts, self._page(taken), sender, part_of=part_of)
         return self._addressed(email, taken, part_of)
 
-    async def _notice_in(self, work: Work, taken: Any) -> bytes | None:
+    async def _notice_in(self, work: Work, taken: QueuedEmail) -> bytes | None:
         """The e-mail about a notice, if the person can still read it, and does not get it as the contact address.
 
         Both are asked this late, because a letter can wait for a week. The subject names the unit, because a person can act for several.
         """
-        id, member_id = taken.representative_id, taken.member_id
-        sent = taken.notice_id, member_id, taken.address
+        id, member_id, notice_id = taken.representative_id, taken.member_id, taken.notice_id
+        if id is None or member_id is None or notice_id is None:
+            raise ValueError(f"{taken.id} is not about a notice to a representative")
+        sent = notice_id, member_id, taken.address
         if await gets_it_as_contact(work, *sent) or await letters.has_last_letter(work, *sent):
             return None
-        notice, mandate = await read_notice(work, taken.notice_id), await find_mandate(work, id)
+        notice, mandate = await read_notice(work, notice_id), await find_mandate(work, id)
         if mandate is None:
             return None
         scope = Scope(mandate.scopes[0]) if notice.about_id == id else scope_for(notice.kind)
@@ -130,10 +132,10 @@ class LetterBox:
         email = email_about(notice, self._page(taken), sender, work.zone, unit, signed, part_of)
         return self._addressed(email, taken, part_of)
 
-    def _page(self, taken: Any) -> str:
+    def _page(self, taken: QueuedEmail) -> str:
         return f"{self._url}/zh{taken.link.removeprefix('/v1')}"
 
-    def _addressed(self, email: bytes, taken: Any, part_of: MailingList | None) -> bytes:
+    def _addressed(self, email: bytes, taken: QueuedEmail, part_of: MailingList | None) -> bytes:
         return addressed(
             email, taken.address, f"{taken.id}@{urlsplit(self._url).hostname}", part_of
         )
@@ -142,7 +144,7 @@ class LetterBox:
         return MailingList(name, f"{self._url}/v1/inbox/unsubscriptions/{token}")
 
 
-async def _record(work: Work, taken: Any, answer: Answer) -> None:
+async def _record(work: Work, taken: QueuedEmail, answer: Answer) -> None:
     if answer.outcome is AttemptOutcome.INTERRUPTED:
         await letters.put_back(work, taken.id)
         return
@@ -169,17 +171,17 @@ async def take_returned_letters(work: Work, returned: Mapping[str, str]) -> None
             await letters.settle(work, sent.id, None, said)
 
 
-async def _tell_registrars(work: Work, failed: Any) -> None:
+async def _tell_registrars(work: Work, failed: QueuedEmail) -> None:
     """Tell the registrars that no e-mail reaches an applicant, a unit that has left, or a representative: once for all letters to one mandate."""
     if failed.link.startswith(OF_APPLICATIONS):
         application_id = failed.link.removeprefix(OF_APPLICATIONS)
         await work.announce(ApplicantUnreachable(application_id=application_id))
-    id = failed.representative_id
-    if id is None and failed.notice_id is not None:
+    id, member_id = failed.representative_id, failed.member_id
+    if id is None and member_id is not None and failed.notice_id is not None:
         notice = await read_notice(work, failed.notice_id)
         if notice.category in (NoticeCategory.CASE, NoticeCategory.PETITION):
-            await tell_of_unreached(work, [failed.member_id])
-    if id is None or await letters.has_failed(work, failed.member_id, id):
+            await tell_of_unreached(work, [member_id])
+    if id is None or await letters.has_failed(work, member_id, id):
         return
     mandate = await find_mandate(work, id)
     if mandate is not None and not mandate.is_over:

@@ -1,6 +1,7 @@
 """Write letters: e-mail to people, such as applicants, representatives and officers."""
 
 from collections.abc import Mapping, Sequence
+from dataclasses import asdict
 from datetime import timedelta
 from email.utils import parseaddr
 
@@ -42,7 +43,7 @@ async def write_to_former_addresses(work: Work, contacts: Mapping[str, str], sen
     """Tell the present contact addresses of members that others take their place. Call it before these are saved."""
     for number, row in enumerate(await letters.contacts_of(work, contacts)):
         if row.url != MAILTO + contacts[row.member_id]:
-            fields = {**row._mapping, "contact": parseaddr(sender)[1]}
+            fields = {**asdict(row), "contact": parseaddr(sender)[1]}
             texts = email_parts(CONTACT_REPLACED, work.zone, fields)
             address, link = row.url.removeprefix(MAILTO), f"/v1/members/{row.member_id}"
             await write_letter(work, f"{work.event_id}-{number}", address, texts, link)

@@ -1,13 +1,13 @@
 """Tell the registrars, once for each address, that no e-mail reaches the contact address of a member."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 
 from services.notifications.endpoints.domain.endpoint import MAILTO
 from services.notifications.endpoints.store import machine_now
 from services.notifications.mail.domain.missing_contact import RETURN_TIME, MissingContact
 from services.notifications.mail.store import missing_contacts
 from shared.contracts.notifications import ContactUnreachable
-from shared.db.rows import from_row
 from shared.db.transaction import Work
 from shared.kernel.terms import civil_day
 
@@ -28,18 +28,18 @@ async def note_missing(work: Work, urls: Mapping[str, str]) -> None:
 async def tell_of_missing_contacts(work: Work) -> int:
     """Tell the registrars of the contact addresses that are dead. Returns their number."""
     now, count = await machine_now(work), 0
-    for row in await missing_contacts.untold(work):
-        contact = from_row(MissingContact, row, told_at=now)
-        is_dead = row.is_disabled or contact.is_dead(
-            now, work.zone, others=row.others, reached=row.reached
+    for suspect in await missing_contacts.untold(work):
+        contact = replace(suspect.contact, told_at=now)
+        is_dead = suspect.is_disabled or contact.is_dead(
+            now, work.zone, others=suspect.others, reached=suspect.reached
         )
         if is_dead and await missing_contacts.note_told(work, contact):
             count += 1
             await work.announce(
                 ContactUnreachable(
-                    member_id=row.member_id,
-                    legal_name_zh=row.legal_name_zh,
-                    legal_name_en=row.legal_name_en,
+                    member_id=suspect.member_id,
+                    legal_name_zh=suspect.legal_name_zh,
+                    legal_name_en=suspect.legal_name_en,
                     email=contact.url.removeprefix(MAILTO),
                     since=civil_day(contact.since, work.zone),
                 )

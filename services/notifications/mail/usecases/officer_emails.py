@@ -6,7 +6,7 @@ from services.notifications.mail.store import letters, officer_emails
 from services.notifications.mail.usecases.letters import HOME, write_at_once
 from services.notifications.notices.wording import OFFICER_EMAIL, email_parts
 from shared.contracts.membership import OfficerChanged
-from shared.db.officers import copy_of, keep_officer
+from shared.db.officers import copy_of, get_copy, keep_officer
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Work
 from shared.kernel.actor import TOKEN_ROLES, Actor, Role, Subject
@@ -33,7 +33,7 @@ async def follow_officer(work: Work, event: OfficerChanged) -> None:
     subject = Subject(event.subject_issuer, event.subject_sub)
     before = await copy_of(work, subject)
     await keep_officer(work, event)
-    after, morning = await copy_of(work, subject), await _next_morning(work)
+    after, morning = await get_copy(work, subject), await _next_morning(work)
     if before is not None and before.account != after.account and is_mail_address(after.account):
         await officer_emails.move_address(work, subject, before.account, after.account, morning)
         await letters.redirect_calls(work, before.account, after.account)

@@ -33,7 +33,7 @@ async def lock_number(work: Work, number_class: str) -> Number:
     while True:
         year = work.today.year
         # Changes nothing if the row exists, but locks it. The time in the result is read after waiting for the lock.
-        row = await work.row(
+        row = await work.one(
             """
             INSERT INTO numbers (number_class, year, last) VALUES (:number_class, :year, 0)
             ON CONFLICT (number_class, year) DO UPDATE SET last = numbers.last
@@ -133,7 +133,7 @@ _NOTICE = select(notices).where(notices.c.id == bindparam("id"))
 
 async def read_notice(reading: Reading, notice_id: str) -> Notice:
     """One notice, without its named members."""
-    row = await reading.row(_NOTICE, id=notice_id)
+    row = await reading.one(_NOTICE, id=notice_id)
     return from_row(Notice, row, audience=Audience(row.audience, row.sector, role=row.role))
 
 
@@ -158,7 +158,7 @@ _LOCK_READING = (
 
 async def lock_reading(work: Work, notice_id: str, member_id: str) -> NoticeReading:
     """What a member or an officer has done with a notice, locked. Creates the row if there is none."""
-    return NoticeReading(*await work.row(_LOCK_READING, notice_id=notice_id, member_id=member_id))
+    return NoticeReading(*await work.one(_LOCK_READING, notice_id=notice_id, member_id=member_id))
 
 
 async def save_reading(work: Work, reading: NoticeReading) -> None:

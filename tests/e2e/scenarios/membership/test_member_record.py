@@ -83,8 +83,16 @@ async def test_a_unit_reads_its_record_before_and_after_it_leaves(suite: Suite) 
     await own.done(path, f"POST members/{unit}/withdrawal")
     await story.days(1)
     await circular(story, "退出之后")
-    book = await sheets(own, unit)
-    assert [row[1] for row in book["Names"] if row[1]] == [old_name, renamed["legal_name_zh"]]
+    await record_is_complete_after_leaving(own, unit, [old_name, renamed["legal_name_zh"]])
+    assert "加入之前" in str(await sheets(secretary, unit))
+    assert "退出之后" not in str(await sheets(secretary, unit))
+    assert (await sheets(Reader(suite), unit))["Votes"][0][2:] == ("Against", None)
+    await finds_its_way_after_leaving(own, unit)
+
+
+async def record_is_complete_after_leaving(own: Reader, unit: str, names: list[str]) -> None:
+    path, book = f"/members/{unit}", await sheets(own, unit)
+    assert [row[1] for row in book["Names"] if row[1]] == names
     assert book["Memberships"][0][1] == (await own.api.get(f"/v1{path}"))["ceased_on"]
     assert book["Votes"][0][2] == "Against"
     assert f"dev:{unit}" in book["Votes"][0][3]
@@ -94,10 +102,7 @@ async def test_a_unit_reads_its_record_before_and_after_it_leaves(suite: Suite) 
     assert "from before it joined" in await own.text("/circulars")
     today = (await own.api.get("/v1/register"))["as_of"]
     assert f"As of {today}" in await own.text(f"{path}/record"), "a printed record has its day"
-    assert "加入之前" in str(await sheets(secretary, unit))
-    assert "退出之后" not in str(book) + str(await sheets(secretary, unit))
-    assert (await sheets(Reader(suite), unit))["Votes"][0][2:] == ("Against", None)
-    await finds_its_way_after_leaving(own, unit)
+    assert "退出之后" not in str(book)
 
 
 async def finds_its_way_after_leaving(own: Reader, unit: str) -> None:

@@ -48,35 +48,35 @@ class Life:
         units, start = await self.office.members(MEMBERS), self.office.register.now
         member = self.office.as_member(units[0])
 
-        async def day(number: int) -> None:
-            await self.office.at(start + timedelta(days=number, hours=1))
-            for _ in range(2):
-                await self.office.run_timer("proposals")
-                for proposal in self.made.values():
-                    if (await self.office.read(proposal))["status"] == "notice":
-                        await self.office.certify(proposal)
-
-        await day(0)
+        await self._go_to(start + timedelta(days=0))
         for article in FOR:
             self.made[article] = await self.office.propose(draft=a_draft(article))
         self.made["art_4"] = await self.office.propose(member, a_draft("art_4"))
-        await day(17)
+        await self._go_to(start + timedelta(days=17))
         for article, number in FOR.items():
             for unit in units[: number - 2]:
                 await self._vote(article, unit)
-        await day(39)
+        await self._go_to(start + timedelta(days=39))
         for article, number in FOR.items():
             for unit in units[number - 2 : number]:
                 await self._vote(article, unit)
         for unit in units[1:3]:
             await self.office.as_member(unit).ask("PUT", f"{path_of(self.made['art_4'])}/supports")
         await self._extend("art_2", start + timedelta(days=55))
-        await day(52)
+        await self._go_to(start + timedelta(days=52))
         await self._vote("art_2", units[20])
-        await day(60)
-        await day(200)
+        await self._go_to(start + timedelta(days=60))
+        await self._go_to(start + timedelta(days=200))
         for article, proposal in self.made.items():
             self.results[article] = await self.office.read(proposal)
+
+    async def _go_to(self, day: Any) -> None:
+        await self.office.at(day + timedelta(hours=1))
+        for _ in range(2):
+            await self.office.run_timer("proposals")
+            for proposal in self.made.values():
+                if (await self.office.read(proposal))["status"] == "notice":
+                    await self.office.certify(proposal)
 
     async def _vote(self, article: str, unit: str) -> None:
         answer = await self.office.vote(self.made[article], unit)

@@ -71,6 +71,20 @@ async def test_a_lawyer_decides_one_case_hears_of_each_turn_and_is_out_afterward
     refused = await case.do(lawyer, "assignment", as_a("investigator"), 403)
     assert refused["code"] == "outsiders_only_judge"
 
+    await decides_and_is_called_when_it_is_time(office, case, calendar)
+    await case.publish(SAID["text"], by=1)
+    assert not await sees(lawyer, case.path)
+    await case.do(case.unit, "reconsideration-request", HEARD)
+    assert [await sees(lawyer, path) for path in (case.path, files[0])] == [False, False]
+    page = await pages.open(("officer 1", Role.CASE_OFFICER), case.path)
+    assert "needs somebody in the capacity “Reviewer”" in page
+    assert f"only_case={case.id}" in page
+
+
+async def decides_and_is_called_when_it_is_time(
+    office: CaseOffice, case: Case, calendar: str
+) -> None:
+    lawyer, docket = office.app.as_(LAWYER), f"{case.path}/docket"
     await case.do(lawyer, "assignment", as_a("decider"))
     assert (await lawyer.pages(docket))[-1]["capacity"] == "organ"
     await office.days(1)
@@ -79,13 +93,6 @@ async def test_a_lawyer_decides_one_case_hears_of_each_turn_and_is_out_afterward
     assert await calls(office) == [LAWYER] * 2
     await case.do(lawyer, "decision", DECISION)
     assert await due(office.public, calendar) == [], "the officers publish"
-    await case.publish(SAID["text"], by=1)
-    assert not await sees(lawyer, case.path)
-    await case.do(case.unit, "reconsideration-request", HEARD)
-    assert [await sees(lawyer, path) for path in (case.path, files[0])] == [False, False]
-    page = await pages.open(("officer 1", Role.CASE_OFFICER), case.path)
-    assert "needs somebody in the capacity “Reviewer”" in page
-    assert f"only_case={case.id}" in page
 
 
 async def test_who_has_represented_a_unit_of_the_case_sees_nothing_of_it(

@@ -77,6 +77,18 @@ def test_the_days_left_after_a_refused_extension_do_not_end_on_a_holiday() -> No
     assert left.due_on == date(2026, 10, 8)
 
 
+def test_a_refused_extension_never_gives_more_time_than_was_asked_for() -> None:
+    """The unit asked for 4 October 2026, a holiday. The next working day is the 8th."""
+    switch = Entry("holidays.CN", Term(days=1), "22", "house")
+    rulebook = Rulebook(2, (*REFERENCE_RULEBOOK.entries.values(), switch))
+    asked = a_deadline("violation.response_term", 3)
+    request = an_entry(Action.EXTENSION_REQUEST, ExtensionRequest(asked.rule, asked.due_on, 2), C)
+    case = a_matter(VIOLATION_CASE, {C: Capacity.RESPONDENT}, request, deadlines=[asked])
+    refusal = ExtensionRefusal(asked.rule)
+    (left,) = deadlines_after(case, Action.EXTENSION_REFUSAL, refusal, rulebook, NOW, ZONE)
+    assert left.due_on == asked.due_on == date(2026, 10, 4)
+
+
 def test_offer_restarts_a_running_deadline_and_never_shortens_it() -> None:
     assert after(a_dispute(a_deadline(ANSWER, 2)), Action.OFFER)[ANSWER].due_on.day == 31
     extended = a_deadline(ANSWER, 90)

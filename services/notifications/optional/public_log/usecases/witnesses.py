@@ -7,11 +7,11 @@ the witness first saw the log.
 import base64
 from collections.abc import Awaitable, Callable, Mapping
 from functools import partial
-from typing import Any
 
 from services.notifications.optional.public_log import store
 from services.notifications.optional.public_log.domain.merkle import consistency, tiles_to
 from services.notifications.optional.public_log.outbound import WitnessAnswer, WitnessSilent
+from services.notifications.optional.public_log.store import SignedLog
 from services.notifications.signed_notes import Verifier
 from shared.db.database import Database
 from shared.db.transaction import Reading
@@ -69,7 +69,7 @@ async def _ask(
         await store.note_key(work, key, state.size)
 
 
-async def _request(reading: Reading, state: Any, old: int) -> str:
+async def _request(reading: Reading, state: SignedLog, old: int) -> str:
     """The newest checkpoint, with the proof that the log with ``old`` entries is its beginning."""
     lines = [f"old {old}"]
     if old:

@@ -1,0 +1,145 @@
+"""Checks the API responses of every test against the OpenAPI documents: errors, ``ETag`` and ``Location`` must be declared.
+
+``tests/conftest.py`` applies it to all httpx clients, also to those inside the portal.
+"""
+
+import re
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from functools import cache
+from typing import Any, NamedTuple
+
+import httpx
+import pytest
+from fastapi import FastAPI
+
+from shared.http.problems import (
+    MEDIA_TYPE,
+    BodyTooLarge,
+    BodyTooSlow,
+    BodyUnreadable,
+    HeadersTooLarge,
+    InternalFault,
+    InvalidRequest,
+    KeyMalformed,
+    KeyUsedDifferently,
+    MediaTypeUnsupported,
+    MethodNotAllowed,
+    SignInRequired,
+    StillRunning,
+    Unavailable,
+)
+from shared.kernel.errors import TooOften
+from tests.support.documented import openapi_documents
+
+OF_EVERY_OPERATION = {
+    kind.code
+    for kind in (
+        BodyTooLarge,
+        BodyTooSlow,
+        BodyUnreadable,
+        HeadersTooLarge,
+        InternalFault,
+        InvalidRequest,
+        KeyMalformed,
+        KeyUsedDifferently,
+        MediaTypeUnsupported,
+        MethodNotAllowed,
+        SignInRequired,
+        StillRunning,
+        TooOften,
+        Unavailable,
+    )
+}
+"""The codes behind the response `default` of each operation."""
+
+HEADERS = ("ETag", "Location")
+
+
+class Received(NamedTuple):
+    """An error with its ``code``, or the successful response to a write with those of ``HEADERS`` that it has."""
+
+    service: str | None
+    method: str
+    path: str
+    status: int
+    code: str | None = None
+    headers: frozenset[str] = frozenset()
+
+
+@contextmanager
+def recording() -> Iterator[set[Received]]:
+    """Collect what all httpx clients receive. Responses of mocks have no security headers, and are left out."""
+    received: set[Received] = set()
+    send, send_async = httpx.Client.send, httpx.AsyncClient.send
+
+    def record(client, response):
+        if "x-content-type-options" in response.headers:
+            received.update(_summary(response, _only_service(client)))
+        return response
+
+    def recorded(client, *args, **options):
+        return record(client, send(client, *args, **options))
+
+    async def recorded_async(client, *args, **options):
+        return record(client, await send_async(client, *args, **options))
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(httpx.Client, "send", recorded)
+        patch.setattr(httpx.AsyncClient, "send", recorded_async)
+        yield received
+
+
+def _only_service(client) -> str | None:
+    """The name of the service if the client calls the app of just one, which answers 404 for the routes of the others."""
+    app = getattr(client._transport, "app", None)
+    return (
+        app.state.service.name
+        if isinstance(app, FastAPI) and hasattr(app.state, "service")
+        else None
+    )
+
+
+def _summary(response: httpx.Response, service: str | None) -> Iterator[Received]:
+    request = response.request
+    received = Received(service, request.method, request.url.path, response.status_code)
+    if response.headers.get("content-type") == MEDIA_TYPE and request.method != "HEAD":
+        with suppress(httpx.ResponseNotRead):  # a stream
+            yield received._replace(code=response.json()["code"])
+    elif response.is_success and request.method not in ("GET", "HEAD"):
+        yield received._replace(headers=frozenset(h for h in HEADERS if h in response.headers))
+
+
+def undeclared(received: Received) -> str | None:
+    """How a response differs from the declaration of its operation, or None."""
+    operation = _operation_for(received)
+    if operation is None or received.code in OF_EVERY_OPERATION:
+        return None
+    name, declared = operation["operationId"], operation["responses"].get(str(received.status))
+    if received.code is not None:
+        is_listed = declared and f"- `{received.code}`" in declared["description"]
+        return None if is_listed else f"{name} does not declare {received.code}"
+    if declared is None:
+        return f"{name} does not declare the status {received.status}"
+    if received.headers != set(declared.get("headers", ())):
+        return f"{name} declares the headers {[*declared.get('headers', ())]}, but sent {sorted(received.headers)}"
+    return None
+
+
+def _operation_for(received: Received) -> dict[str, Any] | None:
+    if not received.path.startswith(("/v1/", "/operations/")):
+        return None
+    operations = _operations(received.service, received.method)
+    return next((one for pattern, one in operations if pattern.fullmatch(received.path)), None)
+
+
+@cache
+def _operations(service: str | None, method: str) -> list[tuple[re.Pattern[str], dict[str, Any]]]:
+    """The operations of one service or of all, those with fewer path parameters first."""
+    documents = [one for name, one in openapi_documents().items() if service in (None, name)]
+    paths = [item for document in documents for item in document["paths"].items()]
+    return [
+        (re.compile(re.sub(r"\{\w+\}", "[^/]+", path)), operations[method.lower()])
+        for path, operations in sorted(paths, key=lambda item: item[0].count("{"))
+        if method.lower() in operations
+    ]
