@@ -16,7 +16,7 @@ from services.notifications.sealing import Keyring
 from services.notifications.settings import NotificationsSettings
 from services.signin.signer import JWKS_PATH
 from shared.db.database import Database
-from shared.db.transaction import Reading
+from shared.db.transaction import Reader
 from shared.http.jwks import fetch_key_set, read_keys
 from shared.http.server.health import is_migrated
 from shared.http.server.metrics import Metrics
@@ -84,8 +84,8 @@ async def _outcome(check: Check) -> tuple[bool, str]:
         return False, f"no answer within {SECONDS} seconds"
     except (
         Exception
-    ) as fault:  # each check calls another system, whose library has its own exceptions
-        return False, str(fault).partition("\n")[0] or type(fault).__name__
+    ) as error:  # each check calls another system, whose library has its own exceptions
+        return False, str(error).partition("\n")[0] or type(error).__name__
 
 
 def _checks_of(service: Service) -> dict[str, Check]:
@@ -108,19 +108,19 @@ async def _opened(service: Service) -> AsyncIterator[Database]:
 
 
 @asynccontextmanager
-async def _reading(service: Service) -> AsyncIterator[Reading]:
-    async with _opened(service) as database, database.read() as reading:
-        yield reading
+async def _reader(service: Service) -> AsyncIterator[Reader]:
+    async with _opened(service) as database, database.read() as db:
+        yield db
 
 
 async def _database(service: Service) -> str:
     await refuse_advanced_clock(service)
-    async with _opened(service) as database, database.read() as reading:
-        if not await reading.value(_HAS_TABLES):
+    async with _opened(service) as database, database.read() as db:
+        if not await db.value(_HAS_TABLES):
             raise Wrong("it is empty: run gongyue migrate")
-        if not await is_migrated(reading, service.migrations):
+        if not await is_migrated(db, service.migrations):
             raise Wrong("its schema is that of an earlier release: run gongyue migrate")
-        if await reading.value(service.all_gauges()["history_unprotected"][1]):
+        if await db.value(service.all_gauges()["history_unprotected"][1]):
             raise Wrong(
                 "the service could change its recorded history:"
                 " run gongyue migrate with GONGYUE_DATABASE_ADMINISTRATOR_URL"
@@ -135,16 +135,16 @@ async def _database(service: Service) -> str:
 
 
 async def _backup(service: Service) -> str:
-    async with _reading(service) as reading:
-        hours = int(await reading.value(service.gauges[BACKUP_AGE][1])) // 3600
+    async with _reader(service) as db:
+        hours = int(await db.value(service.gauges[BACKUP_AGE][1])) // 3600
     if hours > 24 * BACKUP_DAYS:
         raise Wrong(f"there was none for {hours // 24} days: run gongyue backup every night")
     return f"there was one in the last {hours + 1} hours, or there is nothing to save yet"
 
 
 async def _webhook_keys(service: Service, keyring: Keyring) -> str:
-    async with _reading(service) as reading:
-        lost, waiting = await webhook_secrets_without_key(reading, keyring)
+    async with _reader(service) as db:
+        lost, waiting = await webhook_secrets_without_key(db, keyring)
     if lost:
         raise Wrong(
             f"they open all but {lost} webhook secrets: add the former key to {WEBHOOK_KEYS},"
@@ -169,9 +169,9 @@ async def _pages(service: Service, gateway: str) -> str:
     try:
         async with httpx.AsyncClient(base_url=gateway, timeout=SECONDS, trust_env=False) as http:
             (await http.get("/zh/members")).raise_for_status()
-    except httpx.HTTPError as fault:
+    except httpx.HTTPError as error:
         asked = "Do gateway and hub" if service.suite.has_broker else "Does gongyue serve"
-        raise Wrong(f"the list of members does not open. {asked} run? {fault}") from fault
+        raise Wrong(f"the list of members does not open. {asked} run? {error}") from error
     return f"open at {gateway}"
 
 
@@ -255,8 +255,8 @@ async def _late_parts(service: Service) -> list[str]:
 async def _runs(service: Service) -> bool:
     """Whether a process of the service is connected to its database."""
     try:
-        async with _reading(service) as reading:
-            return bool(await reading.value(_IS_RUNNING, name=application_of(service.name)))
+        async with _reader(service) as db:
+            return bool(await db.value(_IS_RUNNING, name=application_of(service.name)))
     except Exception:  # the check of the database says why
         return False
 

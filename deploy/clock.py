@@ -72,8 +72,8 @@ class TestClock:
         await self.settle()
         for part in self._timed:
             if part.service.skip_waiting:
-                async with part.database.begin() as work:
-                    await part.service.skip_waiting(work, target - now)
+                async with part.database.begin() as tx:
+                    await part.service.skip_waiting(tx, target - now)
         while (step := await self._next_step(target)) < target:
             await self._set(step)
             await self._run_timers()
@@ -102,10 +102,10 @@ class TestClock:
     async def _next_step(self, target: datetime) -> datetime:
         now, step = await self.now(), target
         for part in self._timed:
-            async with part.database.begin() as work:
+            async with part.database.begin() as tx:
                 for timer in part.service.procedure_timers():
                     next_stop = timer.next_stop or timer.next_due
-                    due = await next_stop(work) if next_stop else None
+                    due = await next_stop(tx) if next_stop else None
                     if due is not None and now < due < step:
                         step = due
         return step
@@ -121,6 +121,6 @@ class TestClock:
             for timer in part.service.procedure_timers():
                 while await timer.run(part.database):
                     pass
-            async with part.database.read() as reading:  # the services run in other processes
-                await reading.rows(NOTIFY, topics=list(Topic), sender="")
+            async with part.database.read() as db:  # the services run in other processes
+                await db.rows(NOTIFY, topics=list(Topic), sender="")
         await self.settle()

@@ -9,7 +9,7 @@ import sqlalchemy as sa
 from services.cases.settings import CasesSettings
 from services.notifications.sealing import Keyring
 from services.notifications.settings import NotificationsSettings
-from shared.db.transaction import Reading
+from shared.db.transaction import Reader
 from shared.service import Service
 
 WEBHOOK_KEYS = "NOTIFICATIONS_WEBHOOK_KEYS"
@@ -75,9 +75,9 @@ def _opens(settings: NotificationsSettings, check: str) -> bool:
     return settings.keyring.open(bytes.fromhex(check), _ROW) is not None
 
 
-async def webhook_secrets_without_key(reading: Reading, keyring: Keyring) -> tuple[int, int]:
+async def webhook_secrets_without_key(db: Reader, keyring: Keyring) -> tuple[int, int]:
     """How many stored webhook secrets no key opens, and how many only a former one opens."""
-    rows = await reading.rows(_SECRETS)
+    rows = await db.rows(_SECRETS)
     former = keyring.former
     return (
         sum(keyring.open(row.sealed, row.endpoint_id) is None for row in rows),

@@ -27,8 +27,8 @@ def _as_administrator(password: str) -> Iterator[None]:
     """End the command if the block fails. ``password``: the setting in ``.env`` that the server reads only once."""
     try:
         yield
-    except Exception as fault:
-        reason = str(fault).partition("\n")[0] or type(fault).__name__
+    except Exception as error:
+        reason = str(error).partition("\n")[0] or type(error).__name__
         sys.exit(
             f"This failed, and can be repeated: {reason}\n"
             f"If you have changed {password} in .env, run: sh deploy/docker/new-secrets {password}"
@@ -55,8 +55,8 @@ def migrate(administrator: Administrator = None) -> None:
     for service in declared:
         try:
             is_ours = databases.migrate(service, administrator)
-        except Exception as fault:
-            reason = str(fault).partition("\n")[0]
+        except Exception as error:
+            reason = str(error).partition("\n")[0]
             sys.exit(
                 f"The migration of {service.name} failed, and nothing in its database has changed: {reason}\n"
                 f"Migrated: {', '.join(done) or 'none'}. You can run the command again: it does only what is missing."
@@ -130,7 +130,7 @@ def check(
     from deploy import check
 
     found = asyncio.run(check.check(management, gateway))
-    for name, is_right, said in found:
+    for name, is_right, text in found:
         mark = "[green]✓[/]" if is_right else "[red]✗[/]"
-        console.print(f"{mark} {name}: {escape(said)}", soft_wrap=True, highlight=False)
+        console.print(f"{mark} {name}: {escape(text)}", soft_wrap=True, highlight=False)
     raise typer.Exit(0 if all(is_right for _, is_right, _ in found) else 1)

@@ -166,8 +166,8 @@ def main(arguments: Sequence[str]) -> None:
             sys.stdout.write("".join(shown) + "\n")
     except InvalidSignature:
         parser.error("the receipt is NOT genuine")
-    except (OSError, ValueError, LookupError) as fault:
-        parser.error(str(fault))
+    except (OSError, ValueError, LookupError) as error:
+        parser.error(str(error))
 
 
 if __name__ == "__main__":

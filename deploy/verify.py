@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 FORMAT = "gongyue-ballot-record/2"
-MOST_FAULTS = 20
+MOST_ERRORS_SHOWN = 20
 PIECE = 2**20
 """The length of the text that one process checks at a time. More votes than that are divided among all cores."""
 
@@ -73,9 +73,9 @@ class Record(NamedTuple):
 
 @dataclass(slots=True)
 class Verdict:
-    """The result. ``faults`` describes the first contradictions in the record; it is empty if the record is valid."""
+    """The result. ``errors`` describes the first contradictions in the record; it is empty if the record is valid."""
 
-    faults: list[str] = field(default_factory=list)
+    errors: list[str] = field(default_factory=list)
     proposal: str = ""
     outcome: str = ""
     units: int = 0
@@ -88,17 +88,17 @@ class Verdict:
     @property
     def holds(self) -> bool:
         """True if the record is valid."""
-        return not self.faults
+        return not self.errors
 
-    def blame(self, fault: str) -> None:
+    def blame(self, error: str) -> None:
         """Add a fault."""
-        if len(self.faults) < MOST_FAULTS:
-            self.faults.append(fault)
+        if len(self.errors) < MOST_ERRORS_SHOWN:
+            self.errors.append(error)
 
-    def check(self, is_so: bool, fault: str) -> None:
+    def check(self, is_so: bool, error: str) -> None:
         """Add a fault unless ``is_so``."""
         if not is_so:
-            self.blame(fault)
+            self.blame(error)
 
 
 def read(content: bytes) -> Record:
@@ -132,8 +132,8 @@ def parse(content: bytes) -> Facts:
     """Parse a JSON object. Raises Unreadable, also for a duplicate name, which programs may read differently."""
     try:
         parsed = json.loads(content, object_pairs_hook=_unique_names)
-    except (ValueError, RecursionError) as fault:
-        raise Unreadable(f"not JSON: {fault}") from None
+    except (ValueError, RecursionError) as error:
+        raise Unreadable(f"not JSON: {error}") from None
     if type(parsed) is not dict:
         raise Unreadable("not a JSON object")
     return parsed
@@ -147,8 +147,8 @@ def verify(record: Record, *, receipts: Iterable[Facts] = (), seal: str | None =
     verdict = Verdict(sealed=seal is not None)
     try:
         _verify(record, receipts, seal, verdict)
-    except (ArithmeticError, AttributeError, LookupError, TypeError, ValueError) as fault:
-        verdict.blame(f"malformed: {type(fault).__name__} {fault}")
+    except (ArithmeticError, AttributeError, LookupError, TypeError, ValueError) as error:
+        verdict.blame(f"malformed: {type(error).__name__} {error}")
     return verdict
 
 
@@ -157,8 +157,8 @@ def _verify(record: Record, receipts: Iterable[Facts], seal: str | None, verdict
     if facts["format"] != FORMAT:
         verdict.blame("unknown record format")
         return
-    for fault in _misshapen(facts, _RECORD):
-        verdict.blame(fault)
+    for error in _misshapen(facts, _RECORD):
+        verdict.blame(error)
     if not verdict.holds:
         return
     opening, closing = facts["opening"], facts["closing"]
@@ -219,9 +219,9 @@ def _check_votes(record: Record, begin: bytes, verdict: Verdict) -> tuple[bytes,
     check = partial(_check_piece, begin.hex(), record.facts["closing"]["closed_at"])
     last: dict[str, str] = {}
     with ProcessPoolExecutor() if len(pieces) > 1 else nullcontext() as pool:
-        for faults, units, choices in (pool.map if pool else map)(check, pieces):
-            for fault in faults:
-                verdict.blame(fault)
+        for errors, units, choices in (pool.map if pool else map)(check, pieces):
+            for error in errors:
+                verdict.blame(error)
             last.update(zip(units.split(), choices.split(), strict=True))
     verdict.votes = end.place - 1
     return bytes.fromhex(end.head), last
@@ -267,12 +267,12 @@ def _check_piece(opening: str, closed_at: str, piece: Piece) -> tuple[Sequence[s
         "earlier than the vote before": (ats, sorted([piece.at, *ats])[1:]),
         "after the close": (ats, [at if at < closed_at else "" for at in ats]),
     }
-    faults = [
-        f"vote {next(p for p, a, b in zip(places, found, true, strict=True) if a != b)}: {fault}"
-        for fault, (found, true) in compared.items()
+    errors = [
+        f"vote {next(p for p, a, b in zip(places, found, true, strict=True) if a != b)}: {error}"
+        for error, (found, true) in compared.items()
         if found != true
     ]
-    return faults, " ".join(units), " ".join(choices)
+    return errors, " ".join(units), " ".join(choices)
 
 
 def _check_roll(record: Record, last: dict[str, str], verdict: Verdict) -> None:
@@ -361,7 +361,7 @@ def report(verdict: Verdict) -> Iterator[str]:
     """The verdict as lines of text."""
     if not verdict.holds:
         yield f"The record of {verdict.proposal} is NOT VALID:"
-        yield from (f"  - {fault}" for fault in verdict.faults)
+        yield from (f"  - {error}" for error in verdict.errors)
         return
     yield f"The record of {verdict.proposal} is valid."
     if not verdict.sealed:
@@ -378,8 +378,8 @@ def run(
     """Verify a record and receipts, given as the contents of their files. Returns whether it is valid, and the report."""
     try:
         verdict = verify(read(record), receipts=[parse(r) for r in receipts], seal=seal)
-    except Unreadable as fault:
-        return False, [str(fault)]
+    except Unreadable as error:
+        return False, [str(error)]
     return verdict.holds, list(report(verdict))
 
 

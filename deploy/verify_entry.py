@@ -24,16 +24,16 @@ def run(content: bytes, seal: str | None = None) -> tuple[bool, list[str]]:
     """Check a record. Returns whether it is intact, and the report. ``seal``: from the notice to the members."""
     record = parse(content)
     try:
-        faults = list(_faults(record, seal))
-        said = list(_report(record["entry"], is_sealed=seal is not None))
-    except (ArithmeticError, LookupError, TypeError, ValueError) as fault:
-        faults = [f"malformed: {type(fault).__name__} {fault}"]
-    if faults:
-        return False, ["The record is NOT VALID:", *(f"  - {fault}" for fault in faults)]
-    return True, said
+        errors = list(_errors(record, seal))
+        text = list(_report(record["entry"], is_sealed=seal is not None))
+    except (ArithmeticError, LookupError, TypeError, ValueError) as error:
+        errors = [f"malformed: {type(error).__name__} {error}"]
+    if errors:
+        return False, ["The record is NOT VALID:", *(f"  - {error}" for error in errors)]
+    return True, text
 
 
-def _faults(record: Facts, seal: str | None) -> Iterator[str]:
+def _errors(record: Facts, seal: str | None) -> Iterator[str]:
     entry = record["entry"]
     text = json.dumps(entry, ensure_ascii=False, separators=(",", ":"), sort_keys=True)
     if hashlib.sha256(text.encode()).hexdigest() != record["seal"]:

@@ -38,13 +38,13 @@ def _shorten_outages(
     _logger: object, _name: str, event: structlog.typing.EventDict
 ) -> structlog.typing.EventDict:
     """Log an outage in one line. Its tracebacks would push out the beginning of the log."""
-    fault = event.get("exc_info")
-    fault = fault[1] if isinstance(fault, tuple) else fault
-    if fault is True:
-        fault = sys.exception()
-    if isinstance(fault, OSError) or getattr(fault, "connection_invalidated", False):
+    error = event.get("exc_info")
+    error = error[1] if isinstance(error, tuple) else error
+    if error is True:
+        error = sys.exception()
+    if isinstance(error, OSError) or getattr(error, "connection_invalidated", False):
         event["exc_info"] = None
-        event["fault"] = type(fault).__name__
+        event["fault"] = type(error).__name__
     return event
 
 

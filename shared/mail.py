@@ -90,9 +90,9 @@ def _readable_errors() -> Iterator[None]:
         raise
 
 
-def reason_of(fault: Exception) -> str:
+def reason_of(error: Exception) -> str:
     """What the log says about a fault. The words of others can contain an address."""
-    return str(fault) if isinstance(fault, PasswordNeedsTls) else type(fault).__name__
+    return str(error) if isinstance(error, PasswordNeedsTls) else type(error).__name__
 
 
 def fault_of(error: Exception, recipient: str) -> MailboxFault | None:

@@ -81,8 +81,8 @@ async def refuse_advanced_clock(service: Service) -> None:
     url = service.settings.database_url.get_secret_value()
     database = Database(url, zone=service.suite.organ_zone, pool_size=1)
     try:
-        async with database.read() as reading:
-            is_advanced = await reading.value(IS_ADVANCED)
+        async with database.read() as db:
+            is_advanced = await db.value(IS_ADVANCED)
     finally:
         await database.close()
     if is_advanced:

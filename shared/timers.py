@@ -9,14 +9,14 @@ from datetime import UTC, datetime
 from functools import partial
 
 from shared.db.database import Database
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 
 TICK_SECONDS = 1.0
 LONG_AGO = datetime(1970, 1, 1, tzinfo=UTC)
 
-NextDue = Callable[[Work], Awaitable[datetime | None]]
-"""Returns the procedure time of the first item that is due after ``Work.now``, or None. It can also return overdue items."""
+NextDue = Callable[[Transaction], Awaitable[datetime | None]]
+"""Returns the procedure time of the first item that is due after ``Transaction.now``, or None. It can also return overdue items."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,19 +37,20 @@ class Timer:
 
 
 def in_one_transaction(
-    act: Callable[[Work], Awaitable[int]],
+    act: Callable[[Transaction], Awaitable[int]],
 ) -> Callable[[Database], Awaitable[int]]:
     """A ``Timer.run`` that calls ``act`` in one transaction."""
 
     async def run(database: Database) -> int:
-        async with database.begin() as work:
-            return await act(work)
+        async with database.begin() as tx:
+            return await act(tx)
 
     return run
 
 
 def in_separate_transactions(
-    due: Callable[[Work], Awaitable[Sequence[str]]], act: Callable[[Work, str], Awaitable[bool]]
+    due: Callable[[Transaction], Awaitable[Sequence[str]]],
+    act: Callable[[Transaction, str], Awaitable[bool]],
 ) -> Callable[[Database], Awaitable[int]]:
     """A ``Timer.run`` that handles each due item in its own transaction, so that one failure does not affect the others.
 
@@ -58,18 +59,18 @@ def in_separate_transactions(
     """
 
     async def run(database: Database) -> int:
-        async with database.begin() as work:
-            ids = await due(work)
-        done, faults = 0, []
+        async with database.begin() as tx:
+            ids = await due(tx)
+        done, errors = 0, []
         for id in ids:
             try:
-                async with database.begin() as work:
-                    done += await act(work, id)
-            except Exception as fault:
-                fault.add_note(f"{act.__name__} failed for {id}")
-                faults.append(fault)
-        if faults and not done:
-            raise ExceptionGroup(f"{len(faults)} items that are due cannot be handled", faults)
+                async with database.begin() as tx:
+                    done += await act(tx, id)
+            except Exception as error:
+                error.add_note(f"{act.__name__} failed for {id}")
+                errors.append(error)
+        if errors and not done:
+            raise ExceptionGroup(f"{len(errors)} items that are due cannot be handled", errors)
         return done
 
     return run
@@ -92,7 +93,7 @@ async def run_timer(timer: Timer, database: Database) -> None:
 
 async def seconds_until_due(next_due: NextDue, database: Database) -> float:
     """The time until the next item is due, at most 0 if one is overdue. Infinite if there is none."""
-    async with database.begin() as work:
-        now, work.now = work.now, LONG_AGO  # so that overdue items are found, too
-        due_at = await next_due(work)
+    async with database.begin() as tx:
+        now, tx.now = tx.now, LONG_AGO  # so that overdue items are found, too
+        due_at = await next_due(tx)
     return math.inf if due_at is None else (due_at - now).total_seconds()

@@ -48,16 +48,16 @@ class Failures:
         """Whether the part has failed again and again for a minute, and has not run for a minute since."""
         return not self._are_over() and self._last - self._first >= PATIENCE_SECONDS
 
-    def add(self, fault: Exception) -> float:
+    def add(self, error: Exception) -> float:
         """Log and count a failure. Returns how many seconds to wait: as many as the part has been failing, but 15 at most."""
         if self._are_over():
             self._first = self._clock()
         self._last = self._clock()
         pause = min(max(self._last - self._first, FIRST_PAUSE_SECONDS), LONGEST_PAUSE_SECONDS)
         pause *= random.uniform(0.8, 1.2)
-        reason = f"{type(fault).__name__}: {fault}"
+        reason = f"{type(error).__name__}: {error}"
         again_in = round(pause, 1)
-        log.error("part_failed", part=self.part, reason=reason, again_in=again_in, exc_info=fault)
+        log.error("part_failed", part=self.part, reason=reason, again_in=again_in, exc_info=error)
         self._count(self.part, 1)
         return pause
 
@@ -69,13 +69,13 @@ _failures: ContextVar[Failures | None] = ContextVar("failures", default=None)
 """Those of the part that is running."""
 
 
-def part_failed(fault: Exception) -> float:
+def part_failed(error: Exception) -> float:
     """Report a failure of the part that is running, if it tries again itself. Returns how many seconds it should wait."""
     failures = _failures.get() or Failures("without a keeper", lambda _part, _count: None)
-    return failures.add(fault)
+    return failures.add(error)
 
 
-class Keeper:
+class Supervisor:
     """Runs parts until it is closed. One that ends is started again after a pause, which grows while it keeps failing.
 
     ``count``: gets the name of a part and how often it has failed: 0 at its start, then 1 each time.
@@ -95,7 +95,7 @@ class Keeper:
         """Keep a part running."""
         self._count(name, 0)
         self._parts.append(Failures(name, self._count))
-        self._tasks.append(asyncio.create_task(_keep(run, self._parts[-1]), name=name))
+        self._tasks.append(asyncio.create_task(_supervise(run, self._parts[-1]), name=name))
 
     async def close(self) -> None:
         """Stop all parts, the last one first."""
@@ -104,15 +104,15 @@ class Keeper:
             await asyncio.wait([task], timeout=10)
 
 
-async def _keep(run: Run, failures: Failures) -> None:
+async def _supervise(run: Run, failures: Failures) -> None:
     _failures.set(failures)  # for this task, and those that it starts
     task = asyncio.current_task()
     while True:
         try:
             await run()
             raise RuntimeError("it returned")
-        except Exception as fault:
+        except Exception as error:
             if task is None or task.cancelling():  # a part can end in peace when it is cancelled
                 return
-            pause = failures.add(fault)
+            pause = failures.add(error)
         await asyncio.sleep(pause)

@@ -56,12 +56,12 @@ def rabbit() -> Iterator[RabbitNode]:
 
 
 @pytest.fixture
-async def floor(postgres: TestPostgres) -> AsyncIterator[Callable[[], Awaitable[Database]]]:
+async def new_database(postgres: TestPostgres) -> AsyncIterator[Callable[[], Awaitable[Database]]]:
     """Makes databases that have the floor's tables only; closed when the test ends."""
     opened: list[Database] = []
 
     async def make() -> Database:
-        opened.append(Database(await asyncio.to_thread(postgres.floor), zone=ZONE))
+        opened.append(Database(await asyncio.to_thread(postgres.new_database), zone=ZONE))
         return opened[-1]
 
     yield make

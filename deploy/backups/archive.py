@@ -103,8 +103,8 @@ async def _enter_act(services: Sequence[Service]) -> None:
             url = service.settings.database_url.get_secret_value()
             database = Database(url, zone=service.suite.organ_zone, pool_size=1)
             try:
-                async with database.begin() as work:
-                    await record_act(work, OPERATOR, "backup", BACKUPS, None)
+                async with database.begin() as tx:
+                    await record_act(tx, OPERATOR, "backup", BACKUPS, None)
             finally:
                 await database.close()
 
@@ -146,20 +146,20 @@ def restore(
             )
             try:
                 migrate(service, administrator, revisions[service.name], fill)
-            except Exception as fault:
+            except Exception as error:
                 raise NotRestored(
-                    f"The restoration of {service.name} failed, and its database is still empty: {reason(fault)}\n"
+                    f"The restoration of {service.name} failed, and its database is still empty: {reason(error)}\n"
                     f"Restored: {', '.join(done) or 'none'}. You can run the command again: it restores only what is missing."
-                ) from fault
+                ) from error
             done.append(service.name)
     for service in services:
         try:
             migrate(service, administrator)
-        except Exception as fault:
+        except Exception as error:
             raise NotRestored(
-                f"All databases are restored, but the migration of {service.name} failed: {reason(fault)}\n"
+                f"All databases are restored, but the migration of {service.name} failed: {reason(error)}\n"
                 "Run `gongyue migrate`: it does only what is missing."
-            ) from fault
+            ) from error
     return not_set(checks, services)
 
 
@@ -193,9 +193,9 @@ async def officers_of(membership: Service) -> list[str]:
     ]
 
 
-def reason(fault: BaseException) -> str:
+def reason(error: BaseException) -> str:
     """The first line of a fault's message, or its name."""
-    return str(fault).partition("\n")[0] or type(fault).__name__
+    return str(error).partition("\n")[0] or type(error).__name__
 
 
 def _fill(connection: sa.Connection, service: str, archive: ZipFile, mark: str) -> list[str]:
@@ -232,8 +232,8 @@ def _opened(file: Path) -> Iterator[ZipFile]:
     with archive:
         try:
             damaged = archive.testzip()
-        except (BadZipFile, EOFError, zlib.error) as fault:
-            damaged = reason(fault)
+        except (BadZipFile, EOFError, zlib.error) as error:
+            damaged = reason(error)
         except RuntimeError:  # also NotImplementedError
             raise NotRestored(
                 f"{file} has a password, or an unusual compression. Unpack it, and pack it as a plain zip file."
@@ -293,10 +293,10 @@ async def _empty(services: Sequence[Service], mark: str) -> list[Service]:
         async with AsyncExitStack() as stack:
             try:
                 connection = await _connect(service, stack)
-            except (OSError, asyncpg.PostgresError) as fault:
+            except (OSError, asyncpg.PostgresError) as error:
                 raise NotRestored(
-                    f"The database of {service.name} cannot be opened, and nothing has changed: {reason(fault)}"
-                ) from fault
+                    f"The database of {service.name} cannot be opened, and nothing has changed: {reason(error)}"
+                ) from error
             if not await connection.fetch(_TABLES):
                 empty.append(service)
             elif await connection.fetchval(_MARK) != mark:

@@ -61,8 +61,8 @@ def backup(
             keys = [
                 k.setting if k.is_set else f"{k.setting} (not set here)" for k in keys_of(services)
             ]
-    except (OSError, PostgresError) as fault:
-        sys.exit(f"There is no backup: {str(fault) or type(fault).__name__}")
+    except (OSError, PostgresError) as error:
+        sys.exit(f"There is no backup: {str(error) or type(error).__name__}")
     console.print(
         f"[green]✓[/] {file}, {decimal(file.stat().st_size)}. It contains confidential data."
     )
@@ -96,10 +96,10 @@ def _tidy_folder(file: Path, deleted: Sequence[str], keep_days: int | None) -> N
             old.unlink()
             console.print(f"Deleted: {old}", markup=False)
         deletion_list.read(beside)
-    except ValueError as fault:
-        console.print(f"A restoration would stop, because {fault}.", markup=False)
-    except OSError as fault:
-        sys.exit(f"The list of deletions is not complete, or an old backup stays: {fault}")
+    except ValueError as error:
+        console.print(f"A restoration would stop, because {error}.", markup=False)
+    except OSError as error:
+        sys.exit(f"The list of deletions is not complete, or an old backup stays: {error}")
 
 
 @commands.command()
@@ -170,8 +170,8 @@ def _read_list(file: Path) -> "list[Deletion]":
 
     try:
         return deletion_list.read(file)
-    except (OSError, ValueError) as fault:
-        sys.exit(f"Nothing was done: {fault}")
+    except (OSError, ValueError) as error:
+        sys.exit(f"Nothing was done: {error}")
 
 
 def _repeat(services: "Sequence[Service]", listed: "Sequence[Deletion]", file: Path) -> None:
@@ -179,9 +179,9 @@ def _repeat(services: "Sequence[Service]", listed: "Sequence[Deletion]", file: P
 
     try:
         count = asyncio.run(deletions.repeat(services, listed))
-    except Exception as fault:
+    except Exception as error:
         sys.exit(
-            f"The deletions were not repeated: {archive.reason(fault)}\n"
+            f"The deletions were not repeated: {archive.reason(error)}\n"
             f"Before people use the suite, run: gongyue repeat-deletions {file}"
         )
     console.print(f"[green]✓[/] Deletions of personal data that were repeated: {count}")
@@ -206,5 +206,5 @@ def _services(data: Path | None, *, is_new: bool = False) -> "Iterator[Sequence[
         try:
             with stored(data, is_new=is_new) as kept:
                 yield kept
-        except PostgresUnavailable as fault:
-            sys.exit(f"Nothing was done: {fault}")
+        except PostgresUnavailable as error:
+            sys.exit(f"Nothing was done: {error}")

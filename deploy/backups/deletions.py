@@ -14,10 +14,10 @@ async def made_in(services: Sequence[Service]) -> list[str]:
     """A line of the list for each deletion that was carried out or promised. Databases of an earlier release have none."""
     database = _database(next(one for one in services if one.repeat_deletions))
     try:
-        async with database.read() as reading:
-            if not await reading.value("SELECT to_regclass('deletions') IS NOT NULL"):
+        async with database.read() as db:
+            if not await db.value("SELECT to_regclass('deletions') IS NOT NULL"):
                 return []
-            rows = await reading.rows(
+            rows = await db.rows(
                 """
                 SELECT kind, id, version, deleted_at IS NULL AS is_promised, (
                     SELECT recorded_at FROM register_changes AS c JOIN particulars AS p ON p.entered_version = c.version
@@ -40,9 +40,9 @@ async def repeat(services: Sequence[Service], listed: Sequence[Deletion]) -> int
     keeper, delete = next((one, one.repeat_deletions) for one in services if one.repeat_deletions)
     database = _database(keeper)
     try:
-        async with database.begin() as work:
+        async with database.begin() as tx:
             places = [ListedDeletion(**dict(one)) for one in listed]
-            return await delete(work, places)
+            return await delete(tx, places)
     finally:
         await database.close()
 

@@ -11,7 +11,7 @@ from deploy.demo.caller import Caller, path_of
 from deploy.demo.enforcing import Enforcing
 from deploy.demo.meeting import invite
 from deploy.demo.member_list import invented_member_list
-from deploy.demo.story import Demo
+from deploy.demo.scenario import Demo
 from shared.kernel.actor import Role
 
 MEMBERS = 60

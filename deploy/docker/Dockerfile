@@ -8,7 +8,7 @@ RUN python -m venv --without-pip /opt/gongyue \
  && pip --python /opt/gongyue/bin/python install --no-cache-dir --disable-pip-version-check --no-input \
         --require-hashes --only-binary :all: --requirement requirements.lock
 
-FROM python:3.11.16-slim-bookworm AS floor
+FROM python:3.11.16-slim-bookworm AS base
 ENV PATH=/opt/gongyue/bin:$PATH PYTHONUNBUFFERED=1 PYTHONDONTWRITEBYTECODE=1
 RUN useradd --uid 10001 --no-create-home --shell /usr/sbin/nologin gongyue \
  && install --directory --owner gongyue --mode 0700 /data
@@ -16,7 +16,7 @@ COPY --from=dependencies /opt/gongyue /opt/gongyue
 WORKDIR /app
 EXPOSE 8000
 
-FROM floor AS suite
+FROM base AS suite
 ENTRYPOINT ["python", "-m", "deploy.cli"]
 COPY shared shared
 COPY services services
@@ -24,7 +24,7 @@ COPY deploy deploy
 RUN python -m compileall -q .
 USER 10001:10001
 
-FROM floor AS service
+FROM base AS service
 ARG SERVICE
 ENV SERVICE=${SERVICE}
 # The check uses bash, because starting Python every few seconds would need more CPU than an idle service.

@@ -9,7 +9,7 @@ from rich.console import Console
 
 from deploy.declared import services
 from deploy.demo.caller import Caller, Unexpected
-from deploy.demo.story import Demo
+from deploy.demo.scenario import Demo
 from deploy.demo.systems import MembersSystems
 from deploy.docker.advancing import advance_deployed
 from deploy.issuer import DevelopmentIssuer

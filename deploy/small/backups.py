@@ -79,8 +79,8 @@ def make_and_send() -> tuple[Path, Place]:
     try:
         file = make()
         place = send(file)
-    except (Stop, OSError) as fault:
-        FAULT.write_text(str(fault))
+    except (Stop, OSError) as error:
+        FAULT.write_text(str(error))
         raise
     FAULT.unlink(missing_ok=True)
     return file, place

@@ -57,8 +57,8 @@ def install() -> None:
         releases.start()
         try:
             backups.make_and_send()
-        except Stop as fault:  # the suite can be used meanwhile
-            show(f"\n{fault}")
+        except Stop as error:  # the suite can be used meanwhile
+            show(f"\n{error}")
     present = settings.read()
     _end_if([*checks.of_certificate(present, CERTIFICATE_SECONDS), *checks.of_suite(present)])
     url = present["GONGYUE_PUBLIC_URL"]
@@ -75,10 +75,10 @@ def start() -> None:
 def check(tell: Annotated[bool, typer.Option(hidden=True)] = False) -> None:
     """检查有无问题。 Say what is wrong."""
     known()  # for the day on which PostgreSQL is what fails
-    faults = checks.faults()
-    if faults and tell:
-        _tell("公约系统需要处理 · Gongyue needs your attention", "\n\n".join(map(str, faults)))
-    _end_if(faults)
+    errors = checks.faults()
+    if errors and tell:
+        _tell("公约系统需要处理 · Gongyue needs your attention", "\n\n".join(map(str, errors)))
+    _end_if(errors)
     name = releases.name_of(RELEASE)
     say(f"一切正常。版本：{name}", f"All is well. Release: {name}")
 
@@ -170,8 +170,8 @@ def night() -> None:
     with alone():
         try:
             backups.make_and_send()
-        except (Stop, OSError) as fault:
-            show(str(fault))
+        except (Stop, OSError) as error:
+            show(str(error))
         releases.FAULT.unlink(missing_ok=True)
         if settings.read(SERVER)["UPGRADE_AT_NIGHT"] == "yes":
             _upgrade_and_tell()
@@ -183,9 +183,9 @@ def _upgrade_and_tell() -> None:
         if commit is None or releases.was_left(commit):
             return
         releases.upgrade(commit)
-    except (Stop, OSError) as fault:
-        _tell("公约系统未能升级 · Gongyue was not upgraded", str(fault))
-        releases.FAULT.write_text(str(fault))
+    except (Stop, OSError) as error:
+        _tell("公约系统未能升级 · Gongyue was not upgraded", str(error))
+        releases.FAULT.write_text(str(error))
         raise
     name = releases.name_of(releases.CURRENT.resolve())
     _tell(
@@ -198,13 +198,13 @@ def _upgrade_and_tell() -> None:
 def _tell(subject: str, text: str) -> None:
     try:
         mail.tell_operators(settings.read(), subject, text)
-    except Stop as fault:  # the log still gets what there was to tell
-        show(str(fault))
+    except Stop as error:  # the log still gets what there was to tell
+        show(str(error))
 
 
-def _end_if(faults: list[Stop]) -> None:
-    if faults:
-        sys.exit("".join(f"\n{fault}\n" for fault in faults))
+def _end_if(errors: list[Stop]) -> None:
+    if errors:
+        sys.exit("".join(f"\n{error}\n" for error in errors))
 
 
 def main() -> None:
@@ -217,8 +217,8 @@ def main() -> None:
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
         app(prog_name="gongyue-server")
-    except (Stop, OSError) as fault:
-        sys.exit(str(fault))
+    except (Stop, OSError) as error:
+        sys.exit(str(error))
 
 
 if __name__ == "__main__":

@@ -46,8 +46,8 @@ def take(file: Path, lists: Sequence[Path]) -> None:
     try:
         for one in lists:
             deletion_list.read(one)
-    except ValueError as fault:
-        raise Stop("删除清单已损坏：", "A list of deletions is damaged:", fault) from None
+    except ValueError as error:
+        raise Stop("删除清单已损坏：", "A list of deletions is damaged:", error) from None
 
 
 def readable_in(file: Path) -> list[str]:

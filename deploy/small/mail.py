@@ -32,14 +32,14 @@ def operators(settings: Mapping[str, str], rows: Rows = ()) -> list[str]:
 
 def tell_operators(settings: Mapping[str, str], subject: str, text: str) -> None:
     """Send an e-mail to each operator. Raises Stop if one of them fails."""
-    faults = []
+    errors = []
     for address in operators(settings, known()):
         try:
             send(settings, address, subject, text)
-        except Stop as fault:
-            faults.append(fault)
-    if faults:
-        raise faults[0]
+        except Stop as error:
+            errors.append(error)
+    if errors:
+        raise errors[0]
 
 
 def send(settings: Mapping[str, str], to: str, subject: str, text: str) -> None:
@@ -62,5 +62,5 @@ def send(settings: Mapping[str, str], to: str, subject: str, text: str) -> None:
 
     try:
         asyncio.run(deliver())
-    except (SMTPException, OSError, UnicodeError) as fault:
-        raise Stop("邮件未能发出：", "The e-mail was not sent:", fault) from fault
+    except (SMTPException, OSError, UnicodeError) as error:
+        raise Stop("邮件未能发出：", "The e-mail was not sent:", error) from error

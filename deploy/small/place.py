@@ -128,8 +128,8 @@ class Place:
                 f"{self.host} 的指纹已改变。若确实更换了该服务器，请运行：sudo gongyue-server change backups",
                 f"{self.host} has another fingerprint. If it was replaced, run: sudo gongyue-server change backups",
             ) from None
-        except (asyncssh.Error, OSError) as fault:
-            raise _failed(self.host, fault) from fault
+        except (asyncssh.Error, OSError) as error:
+            raise _failed(self.host, error) from error
 
 
 def _in_home(folder: str) -> str:
@@ -147,13 +147,13 @@ def key_of(host: str, port: int) -> tuple[str, str]:
 
     try:
         key = asyncio.run(asking())
-    except (asyncssh.Error, OSError, UnicodeError) as fault:
-        raise _failed(host, fault) from fault
+    except (asyncssh.Error, OSError, UnicodeError) as error:
+        raise _failed(host, error) from error
     if key is None:
         raise _failed(host, ValueError("it has no key"))
     return key.export_public_key().decode().strip(), key.get_fingerprint()
 
 
-def _failed(host: str, fault: Exception) -> Stop:
-    said = str(fault) or type(fault).__name__
-    return Stop(f"无法使用备份服务器 {host}：", f"The backup server {host} cannot be used:", said)
+def _failed(host: str, error: Exception) -> Stop:
+    text = str(error) or type(error).__name__
+    return Stop(f"无法使用备份服务器 {host}：", f"The backup server {host} cannot be used:", text)

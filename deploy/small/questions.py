@@ -91,8 +91,8 @@ def _tried_mail_account(present: Settings) -> Settings | None:
             f"{number} 公约系统测试邮件 · Test e-mail of Gongyue",
             f"请在安装程序中输入：{number}\nType this into the installer: {number}",
         )
-    except Stop as fault:
-        show(f"\n{fault}")
+    except Stop as error:
+        show(f"\n{error}")
         return None
 
     def has_arrived(typed: str) -> bool:
@@ -123,8 +123,8 @@ def backups(_: Settings) -> Settings:
             return {"SFTP_HOST": ""}
         try:
             return _tried_place(*server).settings()
-        except Stop as fault:
-            show(f"\n{fault}")
+        except Stop as error:
+            show(f"\n{error}")
 
 
 def _tried_place(host: str, port: int) -> Place:
@@ -195,8 +195,8 @@ def officers(present: Settings) -> Settings:
         try:
             if officers_in(named):
                 return named
-        except ValueError as fault:
-            raise Stop("无法识别：", "This cannot be read:", fault) from fault
+        except ValueError as error:
+            raise Stop("无法识别：", "This cannot be read:", error) from error
         raise Stop("至少须有一人。", "Name at least one person.")
 
     named = ask(

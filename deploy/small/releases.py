@@ -137,13 +137,13 @@ def name_of(release: Path) -> str:
 def _change_to(release: Path) -> None:
     try:
         run(release / COMMAND.name, "start")
-    except Stop as fault:
+    except Stop as error:
         start()
         raise Stop(
             f"{name_of(release)} 未能启动，{name_of(RELEASE)} 继续运行。",
             f"{name_of(release)} has not started, so {name_of(RELEASE)} runs on.",
-            fault,
-        ) from fault
+            error,
+        ) from error
     except KeyboardInterrupt:
         start()
         raise

@@ -77,7 +77,7 @@ def _replace_data(
     try:
         gongyue = partial(as_administrator, settings=wanted | urls, release=_reader(data))
         _list_beside(data)
-        said = gongyue("restore", data, *options)
+        text = gongyue("restore", data, *options)
         _save_what_is_here()
         gongyue("repeat-deletions", _list_beside(data))  # those since the last backup
         run("systemctl", "stop", "gongyue")
@@ -94,7 +94,7 @@ def _replace_data(
             raise
     finally:
         _drop("_new", "_old")
-    show(said)  # who is an officer again
+    show(text)  # who is an officer again
 
 
 def _gather_deletions(file: Path | None) -> None:
@@ -107,8 +107,8 @@ def _gather_deletions(file: Path | None) -> None:
     for step in steps:
         try:
             step()
-        except Stop as fault:
-            show(str(fault))
+        except Stop as error:
+            show(str(error))
             if not ask(
                 "删除清单不完整，已删除的个人信息可能重新出现。仍然继续？",
                 "The list of deletions is incomplete, so deleted personal data can come back. Go on?",
@@ -146,8 +146,8 @@ def _fetch(file: Path | None, copy: Path) -> str:
     try:
         sizes = place.sizes() if place else {}
         sizes = {name: size for name, size in sizes.items() if name.endswith(".age")}
-    except Stop as fault:
-        show(str(fault))
+    except Stop as error:
+        show(str(error))
     for own in BACKUPS.glob("*.zip"):  # these need no password
         sizes.pop(f"{own.name}.age", None)
         sizes[own.name] = own.stat().st_size
@@ -193,14 +193,14 @@ def _decrypted(file: Path, plain: Path) -> Path:
         secret = answers.secret_of(typed)
         if attempt("age-keygen", "-y", given=secret).returncode:  # a password has a checksum
             raise Stop("密码中有一处输错。", "The password has a typing mistake.")
-        said = attempt("age", "--decrypt", "--identity", "-", "--output", plain, file, given=secret)
-        if "no identity matched" in said.stderr:
+        text = attempt("age", "--decrypt", "--identity", "-", "--output", plain, file, given=secret)
+        if "no identity matched" in text.stderr:
             raise Stop(
                 "这是其他备份的密码。请使用制作该备份时的那张纸。如果正是这张，则文件已损坏。",
                 "This is the password of other backups. Use the sheet from the time of this one. If you did, the file is damaged.",
             )
-        if said.returncode:
-            raise OSError(f"文件已损坏。 The file is damaged.\n{said.stderr}")
+        if text.returncode:
+            raise OSError(f"文件已损坏。 The file is damaged.\n{text.stderr}")
         return plain
 
     return ask(
@@ -234,8 +234,8 @@ def _entries(data: Path) -> tuple[dict[str, str], bytes]:
 def _save_what_is_here() -> None:
     try:
         file = backups.make()
-    except (Stop, OSError) as fault:  # damaged data are a reason to restore
-        show(str(fault))
+    except (Stop, OSError) as error:  # damaged data are a reason to restore
+        show(str(error))
         if not ask(
             "现有数据未能备份。仍然继续？",
             "The present data were not saved. Go on?",
@@ -267,8 +267,8 @@ def _files_in(keys: bytes) -> dict[Path, bytes]:
                 is_key = entry.isfile() and parts[0] == KEYS.name and ".." not in parts
                 if is_key and (content := tar.extractfile(entry)):
                     files[KEYS.joinpath(*parts[1:])] = content.read()
-    except tarfile.TarError as fault:
-        raise Stop("sign-in.tar 已损坏。", "sign-in.tar is damaged.") from fault
+    except tarfile.TarError as error:
+        raise Stop("sign-in.tar 已损坏。", "sign-in.tar is damaged.") from error
     return files
 
 

@@ -20,7 +20,7 @@ SERVER = Path("/etc/gongyue/server")
 """Backups and upgrades. The process that serves does not get these, so it cannot delete a backup."""
 
 SERVICES = ("membership", "cases", "amendments", "notifications")
-DRAWN_KEYS = ("CASES_RECEIPT_KEY", "NOTIFICATIONS_WEBHOOK_KEYS", "NOTIFICATIONS_LOG_KEYS")
+GENERATED_KEYS = ("CASES_RECEIPT_KEY", "NOTIFICATIONS_WEBHOOK_KEYS", "NOTIFICATIONS_LOG_KEYS")
 OFFICERS = "GONGYUE_OFFICERS"
 SIGN_IN_ORIGINS = "GONGYUE_SIGN_IN_ORIGINS"
 
@@ -119,7 +119,7 @@ def write(settings: Mapping[str, str], file: Path = SUITE) -> None:
 def completed(settings: Mapping[str, str]) -> dict[str, str]:
     """``settings`` with all that nobody is asked for: production, the databases, and new keys."""
     ours = {"GONGYUE_ENVIRONMENT": "production", "GONGYUE_BROKER_URL": ""}
-    ours |= {name: secrets.token_hex(32) for name in DRAWN_KEYS}
+    ours |= {name: secrets.token_hex(32) for name in GENERATED_KEYS}
     for service in SERVICES:
         name, password = database_of(service), secrets.token_hex(32)
         url = f"postgresql+asyncpg://{name}:{password}@127.0.0.1/{name}"
@@ -129,7 +129,7 @@ def completed(settings: Mapping[str, str]) -> dict[str, str]:
 
 def closed_if_new(settings: Mapping[str, str]) -> dict[str, str]:
     """``settings`` with sign-in closed to other sites, if the installation has no keys yet. An older one may rely on the fallback."""
-    is_new = settings.keys().isdisjoint(DRAWN_KEYS)
+    is_new = settings.keys().isdisjoint(GENERATED_KEYS)
     return {SIGN_IN_ORIGINS: "none", **settings} if is_new else dict(settings)
 
 

@@ -34,7 +34,7 @@ class Route:
     member: str | None
     target: str
 
-    def fault(self) -> str | None:
+    def problem(self) -> str | None:
         """What is wrong with the options from which it was made."""
         for option, address in (("--forward-to", self.target), ("--url", self.suite)):
             if not _is_address(address):
@@ -134,8 +134,8 @@ class Forwarder:
         if answer.status_code == 410:
             raise SystemExit(f"{target} answered 410, which disables an endpoint.")
         if not answer.is_success:
-            said = f"{target} answered {answer.status_code} to {webhook_id}."
-            raise Interruption(f"{said}{_advice(answer)}")
+            text = f"{target} answered {answer.status_code} to {webhook_id}."
+            raise Interruption(f"{text}{_advice(answer)}")
 
 
 def _advice(answer: httpx.Response) -> str:

@@ -205,8 +205,8 @@ def run(
         if name not in (None, proof.name) and _hidden(name or "") != proof.name:
             raise Damaged(f"it is not about {name}")
         signed = {key: at for key in known if (at := _signed_at(key, proof))}
-    except Damaged as fault:
-        return False, [f"NOT VALID: {fault}."]
+    except Damaged as error:
+        return False, [f"NOT VALID: {error}."]
     is_proved = bool(signed) and {key.kind for key in signed} == {key.kind for key in known}
     lines = [f"{name or proof.name} {proof.digest}"]
     if is_proved:

@@ -8,7 +8,7 @@ from rich.console import Console
 
 from deploy.demo.caller import Caller
 from deploy.demo.example import Example, example_members
-from deploy.demo.story import Demo
+from deploy.demo.scenario import Demo
 from deploy.demo.systems import MembersSystems
 from deploy.trial.suite import AUTHORITY_KEY, EmbeddedSuite
 from deploy.trial.tries import TRIES

@@ -102,7 +102,7 @@ def _until_stopped(serve: Coroutine[None, None, None], console: Console) -> None
         uvloop.run(serve)
     except KeyboardInterrupt:
         console.print("Stopped.")
-    except PostgresUnavailable as fault:
-        sys.exit(f"gongyue ends: {fault}")
+    except PostgresUnavailable as error:
+        sys.exit(f"gongyue ends: {error}")
     else:  # a service manager restarts a command that fails
         sys.exit("gongyue ends: its web server has stopped")

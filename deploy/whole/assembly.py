@@ -15,7 +15,7 @@ from starlette.types import ASGIApp, Receive, Scope, Send
 
 from deploy.declared import takes_complaints
 from deploy.signing_in import sign_in_of
-from deploy.whole.door import Door
+from deploy.whole.admission import AdmissionControl
 from deploy.whole.host import Host
 from services.notifications.settings import NotificationsSettings
 from services.portal.app import People, Portal
@@ -56,7 +56,7 @@ class Whole:
 
     def __init__(self, services: Sequence[Service], signer: Signer | None) -> None:
         self._services, self._signer, self._suite = services, signer, services[0].suite
-        bus = MemoryBus({s.name: bindings_of(s.name) for s in services if s.all_reactions()})
+        bus = MemoryBus({s.name: bindings_of(s.name) for s in services if s.all_handlers()})
         self.tokens = _verifier(self._suite, signer)
         self.apps = [create_app(service, bus, tokens=self.tokens) for service in services]
         self.api = httpx.AsyncClient(
@@ -83,7 +83,7 @@ class Whole:
         )
         own = [*signer.app().routes, *provider.routes()] if signer and provider else []
         self._host = Host(self.apps, [*own, *trial.routes, *self.pages.routes()])
-        return Door(self._host)
+        return AdmissionControl(self._host)
 
     async def aclose(self) -> None:
         """Close its clients."""
@@ -99,8 +99,8 @@ class Whole:
         """Calls from inside do not pass the door: the visitor for whom they are made has."""
         try:
             await self._host(scope, receive, send)
-        except Exception as fault:  # for the pages, this is a connection that breaks
-            raise httpx.TransportError(type(fault).__name__) from fault
+        except Exception as error:  # for the pages, this is a connection that breaks
+            raise httpx.TransportError(type(error).__name__) from error
 
 
 def _outside(suite: SuiteSettings) -> httpx.AsyncClient:

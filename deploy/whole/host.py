@@ -42,7 +42,7 @@ class Host:
         )
         self._own.state.public_url = apps[0].state.public_url
         problems.install(self._own)
-        self._own.add_exception_handler(Exception, _on_fault)
+        self._own.add_exception_handler(Exception, _on_error)
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         """Handle one ASGI connection."""
@@ -58,8 +58,8 @@ async def _to_docs(_: Request) -> Response:
     return RedirectResponse("/docs")
 
 
-async def _on_fault(request: Request, fault: Exception) -> Response:
-    return problems.problem(request, problems.refusal_for(fault))
+async def _on_error(request: Request, error: Exception) -> Response:
+    return problems.problem(request, problems.refusal_for(error))
 
 
 def _lifespan_of(apps: Sequence[FastAPI]) -> Lifespan[Starlette]:

@@ -58,8 +58,8 @@ def run(key_file: Path, host: str, port: int) -> None:
 def _signer(key_file: Path, issuer: str, audience: str) -> Signer:
     try:
         return Signer(key_file, issuer=issuer, audience=audience)
-    except OSError as fault:
-        raise ValueError(f"it cannot use the key file {key_file}: {fault.strerror}") from None
+    except OSError as error:
+        raise ValueError(f"it cannot use the key file {key_file}: {error.strerror}") from None
 
 
 async def _wait_for_databases(declared: Sequence[Service]) -> None:
@@ -78,10 +78,10 @@ async def _is_there(service: Service) -> bool:
         await refuse_advanced_clock(service)
     except ValueError:
         raise
-    except Exception as fault:
-        if isinstance(refusal_for(fault), Unavailable):
+    except Exception as error:
+        if isinstance(refusal_for(error), Unavailable):
             return False
-        reason = str(fault).partition("\n")[0]
+        reason = str(error).partition("\n")[0]
         raise ValueError(
             f"the database of {service.name} cannot be used. Has gongyue migrate run? {reason}"
         ) from None

@@ -13,8 +13,8 @@ def officers_of_settings(suite: SuiteSettings) -> Worker:
     named = officers_in(suite.officers)
 
     async def run(database: Database) -> None:
-        async with database.begin() as work:
-            await follow_settings(work, named, suite.trusted_issuer)
+        async with database.begin() as tx:
+            await follow_settings(tx, named, suite.trusted_issuer)
         await asyncio.Event().wait()
 
     return Worker("officers of the settings", run)

@@ -10,7 +10,7 @@ from starlette.datastructures import FormData
 
 from services.portal.api import NO_MEMBER, Api, Refused, Visitor
 
-KEPT_SECONDS = 600
+CACHE_SECONDS = 600
 WAIT_SECONDS = 2
 
 
@@ -52,4 +52,4 @@ class KnownUnits:
         except (Refused, TimeoutError):
             return
         self.names[id] = {name: unit.get(name) for name in ("legal_name_zh", "legal_name_en")}
-        self._old_at[id] = now + KEPT_SECONDS
+        self._old_at[id] = now + CACHE_SECONDS

@@ -165,16 +165,16 @@ class Portal:
         section, has_forms = page.section, api.visitor.token or page.template == "oversight"
         calls = await self.learn() if section or has_forms else Calls([])
         await self._refresh_caches(page, api)
-        draw = self._drawing(request, page, api, calls)
+        render = self._renderer(request, page, api, calls)
         refusal, typed, forms = None, dict[str, Any](), self._forms(api, calls)
         if request.method == "POST":
             try:
-                return await self._act(request, page, forms, draw)
+                return await self._act(request, page, forms, render)
             except (Unfinished, Refused) as stopped:
                 refusal = stopped if isinstance(stopped, Refused) else None
                 is_signed_out = refusal and refusal.status == 401 and self._sign_in
                 if refusal and (is_signed_out or isinstance(refusal, ActsForAnother)):
-                    return await _unsent(request, draw, refusal)
+                    return await _unsent(request, render, refusal)
                 # No page may offer to send what another site has filled in.
                 if is_from_own_site(request):
                     typed = {**typed_in(await request.form()), **forms.uploaded}
@@ -186,7 +186,7 @@ class Portal:
         try:
             found, work = await _read_page(page, request, api, calls)
         except Refused as refused:
-            return await _page_refused(request, api, draw, refused, has_input=bool(typed))
+            return await _page_refused(request, api, render, refused, has_input=bool(typed))
         if page.template == "association" and "secretary" in api.visitor.roles:
             self._association.take(found["item"])  # so that a change shows at once
         shown: dict[str, Any] = {
@@ -209,14 +209,14 @@ class Portal:
             shown |= {"doing": act, "given": given, "about": subject_of(act, found)}
             shown |= {"basis": basis_of(found), "offers": offers_to(api.visitor.member, found)}
             shown |= await with_check(api, shown)
-        return await draw(template, (refusal or page).status, lists, **shown, **found)
+        return await render(template, (refusal or page).status, lists, **shown, **found)
 
     async def _act(
         self,
         request: Request,
         page: Page,
         forms: Forms,
-        draw: Callable[..., Awaitable[Response]],
+        render: Callable[..., Awaitable[Response]],
     ) -> Response:
         """Send a submitted form to the API, and show the result or the page that it leads to. Raises Refused."""
         check_site(request)
@@ -236,14 +236,14 @@ class Portal:
             if "calendar" in form:
                 secret = await new_calendar(forms.api)
                 address = f"{self._url}/{language}/calendar/{secret}.ics"
-                return await draw("result", 200, item={"secret": address})
+                return await render("result", 200, item={"secret": address})
             answer = await forms.send(form)
         if answer.file is not None:
             return as_letters(answer.file, Words(language, self._zone))
         body = answer.body if isinstance(answer.body, dict) else {}
         if must_be_shown(forms.call, body, is_only_checked="dry_run" in form):
             about = {"call": forms.call, "was_checked": "dry_run" in form}
-            return await draw("result", 200, item=body, sent=form.multi_items(), **about)
+            return await render("result", 200, item=body, sent=form.multi_items(), **about)
         if forms.call == IMPORT:
             self._choices.forget()
         here = request.url.path
@@ -266,7 +266,7 @@ class Portal:
             self._calls = asyncio.ensure_future(asyncio.to_thread(lambda: Calls(self._documents())))
         return asyncio.shield(self._calls)
 
-    def _drawing(
+    def _renderer(
         self, request: Request, page: Page, api: Api, calls: Calls
     ) -> Callable[..., Awaitable[Response]]:
         """A function that draws a template for this request."""
@@ -293,7 +293,7 @@ class Portal:
             "known_rulebook": self._choices.rulebook,
         }
 
-        async def draw(
+        async def render(
             template: str, status: int, lists: Mapping[str, Names] = {}, **found: Any
         ) -> Response:
             for names in lists.values():
@@ -303,19 +303,19 @@ class Portal:
             association = self._association.shown
             if page.template == "oversight":  # the browser would ask a service for the picture
                 association = {**association, "seal_url": None}
-            drawn = template_.render(choices=choices, association=association, **shown, **found)
+            rendered = template_.render(choices=choices, association=association, **shown, **found)
             is_private = api.visitor.token or request.method == "POST"
             headers = {
                 "Content-Security-Policy": POLICY,
                 "Cache-Control": "no-store" if is_private else "no-cache",
                 "Referrer-Policy": "same-origin",
             }
-            response = HTMLResponse(drawn, status, headers)
+            response = HTMLResponse(rendered, status, headers)
             if done:
                 response.delete_cookie(DONE)
             return response
 
-        return draw
+        return render
 
 
 async def _read_page(
@@ -339,28 +339,28 @@ async def _read_page(
 async def _page_refused(
     request: Request,
     api: Api,
-    draw: Callable[..., Awaitable[Response]],
+    render: Callable[..., Awaitable[Response]],
     refused: Refused,
     *,
     has_input: bool,
 ) -> Response:
     """The response if the API refuses to show a page. ``has_input``: the visitor has typed something that must not get lost."""
     if has_input and (refused.status == 401 or refused.status >= 429):
-        return await _unsent(request, draw, refused)
+        return await _unsent(request, render, refused)
     if refused.status == 401 and api.visitor.token and TRIED not in request.cookies:
         return RedirectResponse(f"/sign-in?{urlencode({'to': address_of(request)})}", 303)
     left = refused.status in (403, 404) and await has_left(api)
-    return await draw("refused", refused.status, refusal=refused, has_left=left)
+    return await render("refused", refused.status, refusal=refused, has_left=left)
 
 
 async def _unsent(
-    request: Request, draw: Callable[..., Awaitable[Response]], refusal: Refused
+    request: Request, render: Callable[..., Awaitable[Response]], refusal: Refused
 ) -> Response:
     """A page that keeps a form whose own page cannot be drawn now."""
     async with request.form() as form:
         typed = form.multi_items()
-    fault = None if refusal.status == 401 else refusal
-    return await draw("unsent", refusal.status, typed=typed, refusal=fault)
+    error = None if refusal.status == 401 else refusal
+    return await render("unsent", refusal.status, typed=typed, refusal=error)
 
 
 def is_from_own_site(request: Request) -> bool:

@@ -9,7 +9,7 @@ import httpx
 
 from services.portal.api import Api, Refused, Visitor
 
-KEPT_SECONDS = 60
+CACHE_SECONDS = 60
 RETRY_SECONDS = 10
 WAIT_SECONDS = 2
 
@@ -37,4 +37,4 @@ class KnownAssociation:
 
     def take(self, found: Mapping[str, Any]) -> None:
         """Show this answer of the API from now on."""
-        self.shown, self._old_at = found, time.monotonic() + KEPT_SECONDS
+        self.shown, self._old_at = found, time.monotonic() + CACHE_SECONDS

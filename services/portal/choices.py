@@ -12,7 +12,7 @@ from shared.kernel.ids import short_id
 from shared.kernel.text import shortened
 
 Names = Mapping[str, tuple[str, str]]
-KEPT_SECONDS = 60
+CACHE_SECONDS = 60
 MOST_UNITS = 3
 MATTERS = ("dsp_", "rpt_", "cas_", "ins_", "asm_")
 
@@ -42,7 +42,7 @@ class Choices:
 
     async def refresh(self, api: Api) -> None:
         """Read the data of the association if they are not known or old."""
-        if time.monotonic() - self._read_at <= KEPT_SECONDS:
+        if time.monotonic() - self._read_at <= CACHE_SECONDS:
             return
         paths = ("rulebook", "convention", "event-types")
         try:

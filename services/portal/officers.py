@@ -6,7 +6,7 @@ from collections.abc import Mapping, Set
 from contextlib import suppress
 
 from services.portal.api import Api, Refused
-from services.portal.association import KEPT_SECONDS, RETRY_SECONDS, WAIT_SECONDS
+from services.portal.association import CACHE_SECONDS, RETRY_SECONDS, WAIT_SECONDS
 
 
 class KnownOfficers:
@@ -27,4 +27,4 @@ class KnownOfficers:
                 found = (await api.get("officers/names"))["items"]
             self.names = {one["digest"]: one["name"] for one in found}
             self.former = {one["digest"] for one in found if one.get("has_left")}
-            self._old_at = time.monotonic() + KEPT_SECONDS
+            self._old_at = time.monotonic() + CACHE_SECONDS

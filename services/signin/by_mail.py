@@ -25,10 +25,10 @@ from services.portal.api import GATEWAY, Api, Refused, Visitor
 from services.portal.app import HERE
 from services.portal.association import KnownAssociation
 from services.signin.apps import CODE_DIGITS, Apps, Holder
+from services.signin.code_emails import CodeEmails, MailSettings
 from services.signin.codes import CodeOver, Codes, TooManyCodes, WrongCode, digits_in
 from services.signin.codes_page import CodesPage, tell
 from services.signin.frame import HEADERS, Frame
-from services.signin.letter import Letters, MailSettings
 from services.signin.mailbox import KnownMailbox
 from services.signin.numbers import TooManyNumbers, WrongNumber
 from services.signin.offices import Offices
@@ -108,7 +108,7 @@ class SignInByMail(Provider):
         self._officers = Offices(officers_in(suite.officers), signer, api)
         self._api = api
         self._association = KnownAssociation(api)
-        self._letters = Letters(suite, mail)
+        self._emails = CodeEmails(suite, mail)
         self._mailbox = KnownMailbox(signer, api)
         self._codes = Codes(clock)
         self._has_numbers = suite.has_second_factor
@@ -246,16 +246,16 @@ class SignInByMail(Provider):
         later = None
         try:
             if was_here or self._codes.count(attempt, _place_of(request)):
-                await self._letters.send(address, code, self._association.shown)
+                await self._emails.send(address, code, self._association.shown)
                 await self._mailbox.note(None)
             else:
                 later = BackgroundTask(self._send_if_known, address, code)
         except TooManyCodes:
             return self._page("address", 429, message=MESSAGES["many"], address=address)
-        except (SMTPException, OSError) as fault:
-            log.warning("sign_in_code_not_sent", reason=reason_of(fault))
-            is_busy = isinstance(fault, PoolBusy)
-            if own := None if is_busy else fault_of(fault, address):
+        except (SMTPException, OSError) as error:
+            log.warning("sign_in_code_not_sent", reason=reason_of(error))
+            is_busy = isinstance(error, PoolBusy)
+            if own := None if is_busy else fault_of(error, address):
                 await self._mailbox.note(own)
             message = MESSAGES["mailbox" if own or is_busy else "unsent"]
             response = self._page("address", 503, message=message, address=address, is_unsent=True)
@@ -274,11 +274,11 @@ class SignInByMail(Provider):
         for pause in (*PAUSES, None):
             try:
                 if self._officers.of(address) or (await api.get("register/caller"))["is_known"]:
-                    await self._letters.send(address, code, self._association.shown)
+                    await self._emails.send(address, code, self._association.shown)
                 return
-            except (Refused, SMTPException, OSError) as fault:
+            except (Refused, SMTPException, OSError) as error:
                 if pause is None:
-                    log.warning("sign_in_code_not_sent", reason=reason_of(fault))
+                    log.warning("sign_in_code_not_sent", reason=reason_of(error))
                     return
                 await asyncio.sleep(pause)
 

@@ -12,7 +12,7 @@ from services.signin.signer import Signer
 from shared.kernel.actor import Role
 from shared.kernel.mailbox import MailboxFault
 
-KEPT_SECONDS = 3
+CACHE_SECONDS = 3
 """Longer than the gateway keeps a public answer."""
 
 SIGN_IN = "sign-in"
@@ -32,7 +32,7 @@ class KnownMailbox:
         """Ask notifications, unless the answer is fresh."""
         if time.monotonic() < self._old_at:
             return
-        self._old_at = old_at = time.monotonic() + KEPT_SECONDS
+        self._old_at = old_at = time.monotonic() + CACHE_SECONDS
         with suppress(Refused, TimeoutError):
             async with asyncio.timeout(WAIT_SECONDS):
                 found = await Api(self._http, Visitor(), "en").get("mailbox")
@@ -43,7 +43,7 @@ class KnownMailbox:
         """Tell what the mailbox did with a code. None: it took it."""
         if fault is None and not self.is_refusing:
             return
-        self.is_refusing, self._old_at = fault is not None, time.monotonic() + KEPT_SECONDS
+        self.is_refusing, self._old_at = fault is not None, time.monotonic() + CACHE_SECONDS
         token = self._signer.token(sub=SIGN_IN, roles=[Role.OPERATOR])
         with suppress(Refused, TimeoutError):
             async with asyncio.timeout(WAIT_SECONDS):

@@ -53,7 +53,7 @@ ANEW = ("prompt", "max_age")
 _READABLE = {"Access-Control-Allow-Origin": "*"}
 """For answers that depend on no cookie. Only an allowed origin gets a code."""
 
-_NOT_KEPT = _READABLE | {"Cache-Control": "no-store"}
+_NO_STORE = _READABLE | {"Cache-Control": "no-store"}
 
 
 class Account(NamedTuple):
@@ -180,10 +180,10 @@ class Provider(ABC):
             if kind == "refresh_token":
                 given = await self._for_refresh_token(str(form.get("refresh_token")))
             elif kind and kind not in GRANT_TYPES and "code" not in form:
-                return JSONResponse({"error": "unsupported_grant_type"}, 400, _NOT_KEPT)
+                return JSONResponse({"error": "unsupported_grant_type"}, 400, _NO_STORE)
             else:  # releases took a code with any grant type
                 given = await self._for_code(form)
-        return _tokens(given) if given else JSONResponse({"error": "invalid_grant"}, 400, _NOT_KEPT)
+        return _tokens(given) if given else JSONResponse({"error": "invalid_grant"}, 400, _NO_STORE)
 
     async def userinfo(self, request: Request) -> Response:
         """The ``sub`` of an access token (OpenID Connect Core 1.0, section 5.3). ``GET /v1/me`` says more."""
@@ -193,9 +193,9 @@ class Provider(ABC):
             )
         token = credentials_in(request.headers.get("authorization"), "Bearer")
         if sub := self._signer.subject_of(token or ""):
-            return JSONResponse({"sub": sub}, headers=_NOT_KEPT)
+            return JSONResponse({"sub": sub}, headers=_NO_STORE)
         challenge = 'Bearer error="invalid_token"' if token else "Bearer"
-        return Response(None, 401, _NOT_KEPT | {"WWW-Authenticate": challenge})
+        return Response(None, 401, _NO_STORE | {"WWW-Authenticate": challenge})
 
     async def sign_out(self, request: Request) -> Response:
         """End the session for all pages (OpenID Connect RP-Initiated Logout 1.0). An unknown page is not returned to."""
@@ -308,7 +308,7 @@ class Provider(ABC):
             return _tokens({"access_token": await self.token_of(system), **scope})
         # Some clients send their password only if they are asked for it (RFC 9110, section 15.5.2).
         asking = {"WWW-Authenticate": 'Basic realm="gongyue"'}
-        return JSONResponse({"error": "invalid_client"}, 401, _NOT_KEPT | asking)
+        return JSONResponse({"error": "invalid_client"}, 401, _NO_STORE | asking)
 
     def _system(self, request: Request, form: FormData) -> str:
         """The system whose name and secret are in the form, or in the header as RFC 6749, section 2.3.1, says."""
@@ -328,7 +328,7 @@ def _is_system(name: str) -> bool:
 
 def _tokens(given: Mapping[str, object]) -> Response:
     answer = {"token_type": "Bearer", "expires_in": LIFETIME_SECONDS, **given}
-    return JSONResponse(answer, headers=_NOT_KEPT)
+    return JSONResponse(answer, headers=_NO_STORE)
 
 
 def _back(page: str, asked: QueryParams, **result: str) -> Response:

@@ -6,7 +6,7 @@ from sqlalchemy import ARRAY, Column, Index, String, Table, Text, bindparam, fun
 
 from shared.db.base import IdText, Instant, SubjectText, new_metadata
 from shared.db.pagination import paginated
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor
 from shared.kernel.ids import new_id
 
@@ -44,14 +44,14 @@ OF_UNIT = paginated(
 
 
 async def record_act(
-    work: Work, actor: Actor, operation: str, resource: str, request_id: str | None
+    tx: Transaction, actor: Actor, operation: str, resource: str, request_id: str | None
 ) -> None:
     """Record a change that ``actor`` made. ``operation``: the ``operationId``. ``resource``: the path of what changed."""
-    await work.add(
+    await tx.add(
         acts,
         {
             "id": new_id("act"),
-            "at": work.now,
+            "at": tx.now,
             "subject": actor.subject,
             "member_id": actor.member_id,
             "roles": sorted(actor.roles),

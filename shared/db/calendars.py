@@ -7,7 +7,7 @@ from sqlalchemy import Column, Index, String, Table, bindparam, delete, select
 
 from shared.db.base import IdText, Instant, SubjectText, new_metadata
 from shared.db.officers import officers
-from shared.db.transaction import Reading, Work
+from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor
 
 metadata = new_metadata()
@@ -23,11 +23,11 @@ calendars = Table(
 Index("ix_calendars_subject", calendars.c.subject)
 
 
-async def open_calendar(work: Work, actor: Actor, secret: str) -> None:
+async def open_calendar(tx: Transaction, actor: Actor, secret: str) -> None:
     """Give the caller a calendar with this secret. Its previous one ends."""
-    await end_calendar(work, actor)
-    owner = {"subject": actor.subject, "member_id": actor.member_id, "created_at": work.now}
-    await work.save(calendars, {"digest": _digest(secret), **owner})
+    await end_calendar(tx, actor)
+    owner = {"subject": actor.subject, "member_id": actor.member_id, "created_at": tx.now}
+    await tx.save(calendars, {"digest": _digest(secret), **owner})
 
 
 _member_id: Any = bindparam("member_id", type_=calendars.c.member_id.type)
@@ -37,9 +37,9 @@ _END = delete(calendars).where(
 )
 
 
-async def end_calendar(work: Work, actor: Actor) -> None:
+async def end_calendar(tx: Transaction, actor: Actor) -> None:
     """End the calendar that the caller has for itself or for the member that it acts for."""
-    await work.run(_END, subject=actor.subject, member_id=actor.member_id)
+    await tx.run(_END, subject=actor.subject, member_id=actor.member_id)
 
 
 _OWNER = (
@@ -51,12 +51,12 @@ _OWNER = (
 )
 
 
-async def owner_of(reading: Reading, secret: str) -> tuple[Actor, bool] | None:
+async def owner_of(db: Reader, secret: str) -> tuple[Actor, bool] | None:
     """Who has the calendar with this secret, with the roles of today, and whether the suite keeps this person's roles.
 
     Roles from the association's own provider do not count here, because they end without notice.
     """
-    row = await reading.row(_OWNER, digest=_digest(secret))
+    row = await db.row(_OWNER, digest=_digest(secret))
     if row is None:
         return None
     owner = Actor(row.subject, frozenset(row.roles or ()), row.member_id, only_case=row.only_case)

@@ -15,7 +15,7 @@ from sqlalchemy.exc import DBAPIError, InvalidatePoolError
 from sqlalchemy.ext.asyncio import AsyncConnection, AsyncEngine, create_async_engine
 
 from shared.db.errors import DISK_FULL, driver_error, handle_error, sqlstate_of
-from shared.db.transaction import CACHED_STATEMENTS, Reading, Work
+from shared.db.transaction import CACHED_STATEMENTS, Reader, Transaction
 from shared.db.wakeups import Wakeups
 from shared.kernel.pending import AwaitsSecondOfficer
 
@@ -69,29 +69,29 @@ class Database:
         return time.monotonic() < self._full_until
 
     @asynccontextmanager
-    async def read(self) -> AsyncIterator[Reading]:
+    async def read(self) -> AsyncIterator[Reader]:
         """Read without a transaction. Each statement sees the data that is committed when it starts."""
         async with _connected(self._autocommit) as connection:
-            yield Reading(connection, self._zone)
+            yield Reader(connection, self._zone)
 
     @asynccontextmanager
-    async def begin(self) -> AsyncIterator[Work]:
+    async def begin(self) -> AsyncIterator[Transaction]:
         """A transaction. It is committed at the end of the block, and rolled back if the block raises."""
-        async with self.begin_untimed() as work:
-            await work.read_clock()
-            yield work
+        async with self.begin_untimed() as tx:
+            await tx.read_clock()
+            yield tx
 
     @asynccontextmanager
-    async def begin_untimed(self) -> AsyncIterator[Work]:
-        """The same, but without reading the clock, which saves a query. The block must set ``work.now`` itself."""
+    async def begin_untimed(self) -> AsyncIterator[Transaction]:
+        """The same, but without reading the clock, which saves a query. The block must set ``tx.now`` itself."""
         async with _connected(self.engine) as connection:  # closing it rolls back
-            work = Work(connection, self._zone)
-            yield work
-            if work.asked is not None:
+            tx = Transaction(connection, self._zone)
+            yield tx
+            if tx.approval_request is not None:
                 raise AwaitsSecondOfficer
             await connection.commit()
-        if work.wakes:
-            self.wakeups.wake(work.wakes)
+        if tx.wakes:
+            self.wakeups.wake(tx.wakes)
 
     async def close(self) -> None:
         """Close all connections, also those in use, and those whose first statements were cancelled."""

@@ -5,12 +5,12 @@ from collections.abc import Sequence
 from typing import Any
 
 from shared.contracts.membership import ContactsAnnounced, DataDeleted
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 
 
-async def empty_events(work: Work, deleted: DataDeleted) -> None:
+async def empty_events(tx: Transaction, deleted: DataDeleted) -> None:
     """Empty the addresses and names in the events about what was deleted."""
-    await work.run("SELECT pg_advisory_xact_lock(hashtext('empty events'))")
+    await tx.run("SELECT pg_advisory_xact_lock(hashtext('empty events'))")
     members = {*deleted.former_contacts, *deleted.last_contacts}
     fields = (
         ("email", "application_id", {*deleted.application_ids}),
@@ -18,7 +18,7 @@ async def empty_events(work: Work, deleted: DataDeleted) -> None:
         ("email", "member_id", members),
         ("legal_representative", "member_id", {*deleted.returning_members}),
     )
-    rows = await work.rows(
+    rows = await tx.rows(
         """
         SELECT DISTINCT body FROM (
             SELECT body FROM outgoing_events UNION ALL SELECT body FROM outgoing_replays UNION ALL SELECT body FROM incoming_events
@@ -33,11 +33,11 @@ async def empty_events(work: Work, deleted: DataDeleted) -> None:
         data = event["data"]
         data |= {name: "" for name, key, ids in fields if name in data and data.get(key) in ids}
         if event != json.loads(row.body):
-            await _replace(work, row.body, event)
+            await _replace(tx, row.body, event)
 
 
-async def _replace(work: Work, old: str, event: Any) -> None:
-    await work.run(
+async def _replace(tx: Transaction, old: str, event: Any) -> None:
+    await tx.run(
         """
         WITH outgoing AS (UPDATE outgoing_events SET body = :new WHERE event_id = :id AND body = :old),
              replayed AS (UPDATE outgoing_replays SET body = :new WHERE event_id = :id AND body = :old)

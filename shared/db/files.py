@@ -26,7 +26,7 @@ from sqlalchemy import (
 
 from shared.db.base import IdText, Instant
 from shared.db.rows import from_rows
-from shared.db.transaction import Reading, Work
+from shared.db.transaction import Reader, Transaction
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 
@@ -49,19 +49,17 @@ def _chunk(chunks: Table) -> Select[Any]:
     )
 
 
-async def write_file(work: Work, chunks: Table, document_id: str, content: IO[bytes]) -> None:
+async def write_file(tx: Transaction, chunks: Table, document_id: str, content: IO[bytes]) -> None:
     """Store the content of a document in ``chunks``."""
     number = 0
     while data := content.read(CHUNK_BYTES):
-        await work.save(chunks, {"document_id": document_id, "number": number, "data": data})
+        await tx.save(chunks, {"document_id": document_id, "number": number, "data": data})
         number += 1
 
 
-async def find_chunk(
-    reading: Reading, chunks: Table, document_id: str, number: int
-) -> bytes | None:
+async def find_chunk(db: Reader, chunks: Table, document_id: str, number: int) -> bytes | None:
     """One chunk of a document. None after the last one."""
-    data: bytes | None = await reading.value(_chunk(chunks), id=document_id, number=number)
+    data: bytes | None = await db.value(_chunk(chunks), id=document_id, number=number)
     return data
 
 
@@ -88,40 +86,40 @@ class StoredFile:
 
 
 @dataclass(frozen=True, slots=True)
-class Shelf:
+class FileStore:
     """Files with a title, in two tables. ``owner`` are the columns of ``documents`` that say to what a file belongs."""
 
     documents: Table
     chunks: Table
 
-    async def add(self, work: Work, title: str, upload: Upload, **owner: Any) -> StoredFile:
+    async def add(self, tx: Transaction, title: str, upload: Upload, **owner: Any) -> StoredFile:
         """Store a file."""
         id = new_id("doc")
         about = {"title": title, "size": upload.size, "sha256": upload.sha256}
-        await work.add(self.documents, {"id": id, "uploaded_at": work.now, **about, **owner})
-        await write_file(work, self.chunks, id, upload.file)
-        return await self.get(work, id)
+        await tx.add(self.documents, {"id": id, "uploaded_at": tx.now, **about, **owner})
+        await write_file(tx, self.chunks, id, upload.file)
+        return await self.get(tx, id)
 
-    async def all(self, reading: Reading, **owner: str) -> list[StoredFile]:
+    async def all(self, db: Reader, **owner: str) -> list[StoredFile]:
         """The files of ``owner``, oldest first."""
         return from_rows(
-            StoredFile, await reading.rows(_owned(self.documents, frozenset(owner)), **owner)
+            StoredFile, await db.rows(_owned(self.documents, frozenset(owner)), **owner)
         )
 
-    async def get(self, reading: Reading, id: str, **owner: str) -> StoredFile:
+    async def get(self, db: Reader, id: str, **owner: str) -> StoredFile:
         """One file. Raises NotFound, also if it is not that of ``owner``."""
-        rows = await self.all(reading, id=id, **owner)
+        rows = await self.all(db, id=id, **owner)
         if not rows:
             raise NotFound
         return rows[0]
 
-    async def delete(self, work: Work, id: str, **owner: str) -> None:
+    async def delete(self, tx: Transaction, id: str, **owner: str) -> None:
         """Delete a file. Raises NotFound."""
-        await self.get(work, id, **owner)
-        await work.run(_deletion(self.documents), document_id=id)
+        await self.get(tx, id, **owner)
+        await tx.run(_deletion(self.documents), document_id=id)
 
 
-def new_shelf(metadata: MetaData, name: str, *owner: Column[Any]) -> Shelf:
+def new_file_store(metadata: MetaData, name: str, *owner: Column[Any]) -> FileStore:
     """Declare the tables ``<name>_documents`` and ``<name>_chunks``."""
     documents = Table(
         f"{name}_documents",
@@ -141,4 +139,4 @@ def new_shelf(metadata: MetaData, name: str, *owner: Column[Any]) -> Shelf:
         Column("number", Integer, primary_key=True, autoincrement=False),
         Column("data", LargeBinary, nullable=False),
     )
-    return Shelf(documents, chunks)
+    return FileStore(documents, chunks)

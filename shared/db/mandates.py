@@ -19,17 +19,17 @@ from sqlalchemy import (
 from shared.db.roster import roster_mandates, roster_periods
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.sql_time import NOW, TODAY
-from shared.db.transaction import Reading
+from shared.db.transaction import Reader
 from shared.kernel.actor import READS_ALL, Former, Grant, Scope, Subject
 from shared.kernel.terms import civil_day
 
-Represented = Callable[[Reading, Subject, Grant, Former, str | None], Awaitable[Sequence[str]]]
+Represented = Callable[[Reader, Subject, Grant, Former, str | None], Awaitable[Sequence[str]]]
 """Finds the ids of the members for which a subject has a mandate with a scope.
 
 ``Former`` says which mandates of former members are also accepted. The last argument is the only member to look for, or None.
 """
 
-Concerned = Callable[[Reading, Sequence[str]], Awaitable[Sequence[str]]]
+Concerned = Callable[[Reader, Sequence[str]], Awaitable[Sequence[str]]]
 """Finds among former members those with which a service is not done."""
 
 AFTER_NEWS = timedelta(days=90)
@@ -86,7 +86,7 @@ _HELD = (
 
 
 async def represented(
-    reading: Reading,
+    db: Reader,
     subject: Subject,
     scope: Grant,
     member_id: str | None = None,
@@ -101,20 +101,20 @@ async def represented(
     they are accepted until the end of the rulebook term ``after_exit``, or not at all if it is None. Later, only those
     of the units that are still ``concerned`` count.
     """
-    held = await reading.rows(
+    held = await db.rows(
         _HELD, member_id=member_id, subject=subject, earlier=earlier, **needing(scope)
     )
     members = [row.member_id for row in held if row.left_at is None]
     if after_exit is not None and len(members) < len(held):
-        term = (await rulebook_in_force(reading)).term(after_exit)
+        term = (await rulebook_in_force(db)).term(after_exit)
         members += [
             row.member_id
             for row in held
             if row.left_at is not None
-            and term.last_day(civil_day(row.left_at, reading.zone)) >= row.today
+            and term.last_day(civil_day(row.left_at, db.zone)) >= row.today
         ]
         if concerned and (gone := [row.member_id for row in held if row.member_id not in members]):
-            members += await concerned(reading, gone)
+            members += await concerned(db, gone)
     return list(dict.fromkeys(members))
 
 
@@ -125,8 +125,8 @@ def represented_members(
 
     ``after_exit`` is the rulebook term for routes that former members can use.
     """
-    return lambda reading, subject, scope, former, member_id: represented(
-        reading,
+    return lambda db, subject, scope, former, member_id: represented(
+        db,
         subject,
         scope,
         member_id,

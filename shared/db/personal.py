@@ -7,7 +7,7 @@ from typing import Any
 
 from shared.contracts.base import Unit
 from shared.contracts.former_units import FormerUnitsListed
-from shared.db.transaction import Reading, Work
+from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Subject
 from shared.kernel.personal import Finding, KeptBecause, PlaceKind
 
@@ -49,9 +49,9 @@ def findings_in(rows: Sequence[Any]) -> list[Finding]:
     ]
 
 
-async def former_among(reading: Reading, member_ids: Sequence[str]) -> list[Unit]:
+async def former_among(db: Reader, member_ids: Sequence[str]) -> list[Unit]:
     """Those of the units that have left, in the order of their ids."""
-    rows = await reading.rows(
+    rows = await db.rows(
         """
         SELECT member_id FROM roster_periods WHERE member_id = ANY (:ids)
         GROUP BY member_id HAVING every(left_version IS NOT NULL) ORDER BY member_id
@@ -61,13 +61,13 @@ async def former_among(reading: Reading, member_ids: Sequence[str]) -> list[Unit
     return [Unit(member_id=row.member_id) for row in rows]
 
 
-async def announce_if_new(work: Work, listed: FormerUnitsListed) -> int:
+async def publish_if_new(tx: Transaction, listed: FormerUnitsListed) -> int:
     """Announce a list, unless the last one says the same. Returns 1 if it did."""
-    last = await work.value(
+    last = await tx.value(
         "SELECT body FROM outgoing_events WHERE aggregate_id = :id ORDER BY sequence DESC LIMIT 1",
         id=listed.list_id,
     )
     if listed.model_dump()["units"] == (json.loads(last)["data"]["units"] if last else []):
         return 0
-    await work.announce(listed)
+    await tx.publish(listed)
     return 1

@@ -1,12 +1,12 @@
 """Deletes old rows from the event tables."""
 
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 
 
-async def delete_old_rows(work: Work) -> int:
+async def delete_old_rows(tx: Transaction) -> int:
     """Delete one batch of old rows. Returns the number of deleted rows."""
     # Published events are kept for replays, handled events to recognise late duplicates.
-    deleted: int = await work.value("""
+    deleted: int = await tx.value("""
         WITH published AS (
             DELETE FROM outgoing_events WHERE event_id IN (
                 SELECT event_id FROM outgoing_events

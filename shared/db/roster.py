@@ -30,7 +30,7 @@ from sqlalchemy import (
 
 from shared.db.base import IdText, Instant, SubjectText, new_metadata
 from shared.db.searching import searched
-from shared.db.transaction import Reading, Work
+from shared.db.transaction import Reader, Transaction
 from shared.kernel.chain import EMPTY_HEAD
 
 metadata = new_metadata()
@@ -122,30 +122,30 @@ _STATE = select(
 )
 
 
-async def watermark(reading: Reading) -> Watermark:
+async def watermark(db: Reader) -> Watermark:
     """The current watermark. Its version is 0 if the roster is empty."""
-    row = await reading.row(_STATE)
+    row = await db.row(_STATE)
     return Watermark(*row) if row else Watermark(0, EMPTY_HEAD)
 
 
-async def highest_version(reading: Reading) -> int:
+async def highest_version(db: Reader) -> int:
     """The highest register version that the roster ever had. It stays the same while the roster is rebuilt."""
-    return await reading.value("SELECT reached FROM roster_state") or 0
+    return await db.value("SELECT reached FROM roster_state") or 0
 
 
 _LOCKED_STATE = _STATE.with_for_update()
 
 
-async def lock_roster(work: Work) -> Watermark:
+async def lock_roster(tx: Transaction) -> Watermark:
     """Lock the roster until the end of the transaction and return its watermark.
 
     Use it if several reads of the roster must be consistent, or if later changes of the roster must see what you write. To
     avoid deadlocks, take this lock before all others. It is always exclusive, because upgrading a shared lock can deadlock.
     """
-    row = await work.row(_LOCKED_STATE)
+    row = await tx.row(_LOCKED_STATE)
     if row is None:
-        await work.save(roster_state, {"only": True})
-        row = await work.one(_LOCKED_STATE)
+        await tx.save(roster_state, {"only": True})
+        row = await tx.one(_LOCKED_STATE)
     return Watermark(*row)
 
 

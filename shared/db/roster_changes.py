@@ -26,7 +26,7 @@ from shared.db.roster import (
     roster_particulars,
     roster_periods,
 )
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Subject
 from shared.kernel.chain import EMPTY_HEAD
 from shared.kernel.terms import civil_day, end_of, start_of
@@ -51,17 +51,19 @@ ROSTER_EVENTS = tuple(_ARRIVAL_TYPES.values())
 _ARRIVALS = select(roster_arrivals)
 
 
-async def enter_changes(work: Work, changes: Sequence[RegisterChange]) -> Sequence[RegisterChange]:
+async def enter_changes(
+    tx: Transaction, changes: Sequence[RegisterChange]
+) -> Sequence[RegisterChange]:
     """Store changes of the register and apply those that are next. Changes can be out of order or repeated.
 
     Returns the applied changes, including earlier arrivals that were waiting. If a change does not match the hash chain, the
     roster is rebuilt and the result is empty.
     """
-    reached = await lock_roster(work)
+    reached = await lock_roster(tx)
     if reached.is_rebuilt:
-        await work.save(roster_arrivals, *map(_arrival, changes))
+        await tx.save(roster_arrivals, *map(_arrival, changes))
         # Whether all changes up to the version of the roster have arrived again.
-        are_complete = await work.value("""
+        are_complete = await tx.value("""
             SELECT (SELECT count(*) FROM roster_arrivals WHERE register_version <= greatest(reached, 1))
                    = greatest(reached, 1)
             FROM roster_state
@@ -71,7 +73,7 @@ async def enter_changes(work: Work, changes: Sequence[RegisterChange]) -> Sequen
         reached, changes = Watermark(0, EMPTY_HEAD), []
     kept = {
         row.register_version: _ARRIVAL_TYPES[row.type].model_validate(row.data)
-        for row in await work.rows(_ARRIVALS)
+        for row in await tx.rows(_ARRIVALS)
     }
     waiting = {c.register_version: c for c in changes if c.register_version > reached.version}
     waiting |= kept
@@ -80,18 +82,18 @@ async def enter_changes(work: Work, changes: Sequence[RegisterChange]) -> Sequen
     while (change := waiting.pop(version + 1, None)) is not None:
         if change.head_after(head) != change.register_head:
             log.error("roster_mismatch", register_version=change.register_version)
-            await start_over(work)
+            await start_over(tx)
             return []
         version, head = change.register_version, change.register_head
         next_changes.append(change)
     if next_changes:
         if reached.version == 0:
-            await work.run("""
+            await tx.run("""
                 WITH periods AS (DELETE FROM roster_periods), particulars AS (DELETE FROM roster_particulars)
                 DELETE FROM roster_mandates
                 """)
-        await _write_history(work, next_changes)
-        await work.run(
+        await _write_history(tx, next_changes)
+        await tx.run(
             """
             WITH applied AS (DELETE FROM roster_arrivals WHERE register_version <= :version)
             UPDATE roster_state SET watermark = :version, head = :head, reached = greatest(reached, :version),
@@ -100,7 +102,7 @@ async def enter_changes(work: Work, changes: Sequence[RegisterChange]) -> Sequen
             version=version,
             head=head,
         )
-    await work.add(
+    await tx.add(
         roster_arrivals, *(_arrival(c) for v, c in sorted(waiting.items()) if v not in kept)
     )
     return next_changes
@@ -111,15 +113,15 @@ def _arrival(change: RegisterChange) -> dict[str, Any]:
     return {"register_version": change.register_version, "type": change.type, "data": data}
 
 
-async def start_over(work: Work) -> None:
+async def start_over(tx: Transaction) -> None:
     """Rebuild the roster from the register. It answers until all changes have arrived again, which then replace it at once.
 
     This deletes the received changes from the event inbox and the time of the last request. So the changes are requested
     again at once and are not ignored as duplicates.
     """
-    await lock_roster(work)
+    await lock_roster(tx)
     # If the changes of a rebuild do not fit together, either, they are requested again after a pause.
-    await work.run(
+    await tx.run(
         """
         WITH arrivals AS (DELETE FROM roster_arrivals),
              received AS (DELETE FROM incoming_events
@@ -134,9 +136,9 @@ async def start_over(work: Work) -> None:
     )
 
 
-async def _write_history(work: Work, changes: Sequence[RegisterChange]) -> None:
-    corrections = await _corrections_among(work, changes)
-    await work.add(
+async def _write_history(tx: Transaction, changes: Sequence[RegisterChange]) -> None:
+    corrections = await _corrections_among(tx, changes)
+    await tx.add(
         roster_periods,
         *(
             {
@@ -149,7 +151,7 @@ async def _write_history(work: Work, changes: Sequence[RegisterChange]) -> None:
             if isinstance(c, MemberAcceded) and c not in corrections
         ),
     )
-    await work.add(
+    await tx.add(
         roster_mandates,
         *(
             {
@@ -167,28 +169,28 @@ async def _write_history(work: Work, changes: Sequence[RegisterChange]) -> None:
         ),
     )
     await _write_particulars(
-        work, [c for c in changes if isinstance(c, MemberAcceded | MemberParticularsChanged)]
+        tx, [c for c in changes if isinstance(c, MemberAcceded | MemberParticularsChanged)]
     )
     for right in corrections:
-        await work.run(
+        await tx.run(
             "UPDATE roster_periods SET opened_on = :day WHERE period_id = :period_id",
             period_id=right.period_id,
             day=right.effective_on,
         )
     for c in changes:
         if isinstance(c, MemberEnded):
-            await work.run(
+            await tx.run(
                 """
                 UPDATE roster_periods SET left_version = :version, ending = :ending, left_at = :left_at
                 WHERE period_id = :period_id AND entered_version < :version AND left_version IS NULL
                 """,
                 version=c.register_version,
                 ending=c.ending.value,
-                left_at=_took_effect_at(c, work.zone),
+                left_at=_took_effect_at(c, tx.zone),
                 period_id=c.period_id,
             )
         elif isinstance(c, RepresentativeRemoved):
-            await work.run(
+            await tx.run(
                 "UPDATE roster_mandates SET removed_at = :at WHERE representative_id = :id",
                 at=c.removed_at,
                 id=c.representative_id,
@@ -196,14 +198,14 @@ async def _write_history(work: Work, changes: Sequence[RegisterChange]) -> None:
 
 
 async def _corrections_among(
-    work: Work, changes: Sequence[RegisterChange]
+    tx: Transaction, changes: Sequence[RegisterChange]
 ) -> Sequence[MemberAcceded]:
     """The accessions that put right the first day of a period that is in the roster or in earlier ``changes``."""
     opened = [c for c in changes if isinstance(c, MemberAcceded)]
     listed = [c.period_id for c in opened if c.basis is AccessionBasis.IMPORT]
     known: set[str] = set()
     if listed:
-        rows = await work.rows(
+        rows = await tx.rows(
             "SELECT period_id FROM roster_periods WHERE period_id = ANY (CAST(:ids AS text[]))",
             ids=listed,
         )
@@ -229,7 +231,7 @@ def _took_effect_at(ended: MemberEnded, zone: ZoneInfo) -> datetime:
 
 
 async def _write_particulars(
-    work: Work, changes: Sequence[MemberAcceded | MemberParticularsChanged]
+    tx: Transaction, changes: Sequence[MemberAcceded | MemberParticularsChanged]
 ) -> None:
     if not changes:
         return
@@ -248,7 +250,7 @@ async def _write_particulars(
         )
         next_version[c.member_id] = c.register_version
     members, versions = list(next_version), list(next_version.values())
-    await work.run(
+    await tx.run(
         """
         UPDATE roster_particulars AS p SET until_version = next.version
         FROM unnest(CAST(:members AS text[]), CAST(:versions AS integer[])) AS next (member_id, version)
@@ -257,4 +259,4 @@ async def _write_particulars(
         members=members,
         versions=versions,
     )
-    await work.add(roster_particulars, *rows)
+    await tx.add(roster_particulars, *rows)

@@ -3,13 +3,12 @@
 The hash chain proves that all changes arrived. It does not notice rows that were lost or changed afterwards.
 """
 
-from sqlalchemy import text
-from sqlalchemy.sql.elements import TextClause
+from sqlalchemy import TextClause, text
 
 from shared.contracts.membership import RegisterDigested
 from shared.db.roster import lock_roster
 from shared.db.roster_changes import start_over
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.logs import get_logger
 
 log = get_logger(__name__)
@@ -47,11 +46,11 @@ _ROSTER = digest_of(
 )
 
 
-async def check_roster(work: Work, event: RegisterDigested) -> None:
+async def check_roster(tx: Transaction, event: RegisterDigested) -> None:
     """Rebuild the roster if it differs from the register at the same version."""
-    known = await lock_roster(work)
+    known = await lock_roster(tx)
     if known.version != event.register_version or not known.is_whole:
         return  # a later check compares them
-    if await work.value(_ROSTER) != event.digest:
+    if await tx.value(_ROSTER) != event.digest:
         log.error("roster_differs", register_version=known.version)
-        await start_over(work)
+        await start_over(tx)

@@ -24,8 +24,8 @@ CACHED_STATEMENTS = 1_000
 
 AnyRow = Row[*tuple[Any, ...]]
 
-Asked = tuple[Question, Sequence[Event]]
-"""The question for a second officer, and what others hear when the act is entered."""
+ApprovalRequest = tuple[Question, Sequence[Event]]
+"""What a second officer must approve, and the events to publish when the request is stored."""
 
 
 _text = lru_cache(CACHED_STATEMENTS)(text)
@@ -47,7 +47,7 @@ def _upsert(table: Table, columns: frozenset[str]) -> Executable:
 _TODAY = select(TODAY)
 
 
-class Reading:
+class Reader:
     """Runs statements on one connection. Pass their parameters (``:name`` or ``bindparam``) as keyword arguments.
 
     A statement is SQL text or a Core expression. The parameters ``now`` and ``zone`` are supplied. In a Core UPDATE or INSERT,
@@ -93,18 +93,20 @@ class Reading:
         )
 
 
-class Work(Reading):
+class Transaction(Reader):
     """A running transaction.
 
-    ``now`` is the time of the procedure clock at the beginning of the transaction, in UTC. The workers for the topics in
-    ``wakes`` are woken after the commit. ``event_id``: the event whose reaction is running, if any. ``asked``: the
-    running act needs a second officer, so it is never committed. ``agreed``: it has one. See ``ask_second``.
+    - ``now``: the time of the procedure clock when the transaction began, in UTC.
+    - ``wakes``: the topics whose workers are woken after the commit.
+    - ``event_id``: the event that is being handled, if any.
+    - ``approval_request``: set by ``require_approval`` if a second officer must approve. The transaction is then never committed.
+    - ``approval``: the second officer's approval, if given.
     """
 
     now: datetime
     event_id: str = ""
-    asked: Asked | None = None
-    agreed: PendingAct | None = None
+    approval_request: ApprovalRequest | None = None
+    approval: PendingAct | None = None
 
     def __init__(self, connection: AsyncConnection, zone: ZoneInfo) -> None:
         super().__init__(connection, zone)
@@ -134,7 +136,7 @@ class Work(Reading):
     async def start_over(self) -> None:
         """Roll back, which releases all locks. The next statement begins a new transaction."""
         await self._connection.rollback()
-        self.asked = self.agreed = None
+        self.approval_request = self.approval = None
 
     @property
     def today(self) -> date:
@@ -146,7 +148,7 @@ class Work(Reading):
         self.now = await self.value("SELECT procedure_now()")
         return self.now
 
-    async def announce(self, *events: Event) -> list[Envelope]:
+    async def publish(self, *events: Event) -> list[Envelope]:
         """Write ``events`` to the outbox and return their envelopes in the same order.
 
         Each gets the next sequence number of its aggregate. Lock the aggregate first, so that its events are numbered in

@@ -64,8 +64,8 @@ class Alarm:
         while not await _happens_within(self._woken, seconds):
             try:
                 due_in = await seconds_until_due()
-            except Exception as fault:  # probably the database; the worker finds out
-                log.info("next_work_unknown", fault=type(fault).__name__)
+            except Exception as error:  # probably the database; the worker finds out
+                log.info("next_work_unknown", fault=type(error).__name__)
                 return False
             if due_in is not None and due_in <= 0:
                 return False
@@ -110,8 +110,8 @@ class Wakeups:
             self._has_unsent.clear()
             topics, self._unsent = self._unsent, set()
             try:
-                async with self._read() as reading:
-                    await reading.rows(NOTIFY, topics=sorted(topics), sender=self._name)
+                async with self._read() as db:
+                    await db.rows(NOTIFY, topics=sorted(topics), sender=self._name)
             except Exception:
                 self._unsent |= topics
                 self._has_unsent.set()

@@ -8,7 +8,7 @@ from typing import Annotated, Any
 
 from fastapi import Depends, Request
 
-from shared.http.dependencies import READING, CurrentReading
+from shared.http.dependencies import READING, CurrentReader
 from shared.http.problems import InvalidRequest, SignInRequired
 from shared.kernel.actor import READS_ALL, Actor, Former, Grant, Role, Scope, Subject, subject_of
 from shared.kernel.errors import Forbidden, NotFound, Refusal
@@ -37,9 +37,9 @@ RepresentedNow = Callable[[Subject, Grant, Former, str | None], Awaitable[Sequen
 """``Represented`` with the database connection of the current request."""
 
 
-async def mandates_in_session(request: Request, reading: CurrentReading) -> RepresentedNow:
+async def mandates_in_session(request: Request, db: CurrentReader) -> RepresentedNow:
     """Looks up mandates in the session of the request, so that a change and its check are one transaction."""
-    return partial(request.app.state.service.represented, reading)
+    return partial(request.app.state.service.represented, db)
 
 
 class NoMandate(Forbidden):

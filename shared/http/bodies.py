@@ -31,7 +31,7 @@ LOWEST_SPEED = 16 * 1024
 
 @dataclass(frozen=True, slots=True)
 class BodyRule:
-    """Which body a route accepts. Name it in the ``dependencies`` of the route or its router; ``WorkRoute`` applies it.
+    """Which body a route accepts. Name it in the ``dependencies`` of the route or its router; ``ServiceRoute`` applies it.
 
     ``limit``: the maximum size in bytes. ``media_types``: empty for any. ``spooled``: the handler gets it as ``CurrentUpload``.
     ``items``: the longest list in JSON.

@@ -5,7 +5,7 @@ from typing import Annotated, Any
 
 from fastapi import Depends, Path, Request
 
-from shared.db.transaction import Reading, Work
+from shared.db.transaction import Reader, Transaction
 from shared.db.wakeups import Topic
 from shared.kernel.actor import Actor
 from shared.kernel.ids import ID_DIGITS, id_pattern
@@ -13,29 +13,29 @@ from shared.kernel.ids import ID_DIGITS, id_pattern
 READING = frozenset({"GET", "HEAD"})
 
 
-async def open_session(request: Request) -> AsyncIterator[Reading]:
+async def open_session(request: Request) -> AsyncIterator[Reader]:
     """A connection for GET, and a transaction for all other methods. It is rolled back if the handler raises."""
     state = request.app.state
     if request.method in READING:
-        async with state.database.read() as reading:
-            yield reading
+        async with state.database.read() as db:
+            yield db
         return
-    if hasattr(request.state, "work"):  # a kept request runs in the transaction of the agreement
-        yield request.state.work
+    if hasattr(request.state, "tx"):  # an approved request runs in the transaction of the approval
+        yield request.state.tx
         return
-    async with state.writers.place(), state.database.begin() as work:
-        work.wakes.add(Topic.TIMERS)  # the request may have set a deadline
-        request.state.work = work
-        yield work
+    async with state.writers.slot(), state.database.begin() as tx:
+        tx.wakes.add(Topic.TIMERS)  # the request may have set a deadline
+        request.state.tx = tx
+        yield tx
 
 
-CurrentReading = Annotated[Reading, Depends(open_session, scope="function")]
+CurrentReader = Annotated[Reader, Depends(open_session, scope="function")]
 """The session of the request. With this scope, FastAPI commits before it sends the response."""
 
 
-async def current_work(session: CurrentReading) -> Work:
+async def current_transaction(session: CurrentReader) -> Transaction:
     """The session as a transaction. A route for GET has none."""
-    if not isinstance(session, Work):
+    if not isinstance(session, Transaction):
         raise TypeError("a route for GET only reads")
     return session
 
@@ -52,7 +52,7 @@ async def public_url(request: Request) -> str:
     return url
 
 
-CurrentWork = Annotated[Work, Depends(current_work)]
+CurrentTransaction = Annotated[Transaction, Depends(current_transaction)]
 CurrentActor = Annotated[Actor, Depends(current_actor)]
 PublicUrl = Annotated[str, Depends(public_url)]
 

@@ -44,8 +44,8 @@ async def _pieces(database: Database, chunks: Table, document_id: str) -> AsyncI
     """The document in chunks. Each is read separately, so that a slow client does not occupy a database connection."""
     number = 0
     while True:
-        async with database.read() as reading:
-            piece = await find_chunk(reading, chunks, document_id, number)
+        async with database.read() as db:
+            piece = await find_chunk(db, chunks, document_id, number)
         if piece is None:
             return
         yield piece

@@ -13,7 +13,7 @@ from typing import Annotated, Any, TypeVar
 from fastapi import Depends, Request
 
 from shared.db.database import Database
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.http.access import Access, RepresentedNow
 from shared.http.problems import Unavailable, refusal_for
 from shared.kernel.actor import Former, Grant, Subject
@@ -24,7 +24,7 @@ MOST_WAITING = 10_000
 
 A = TypeVar("A")
 R = TypeVar("R")
-Write = Callable[[Work, str, Sequence[A]], Awaitable[Sequence[R | Refusal]]]
+Write = Callable[[Transaction, str, Sequence[A]], Awaitable[Sequence[R | Refusal]]]
 """Writes several actions on one resource, in order. Returns a result or a refusal for each of them."""
 
 _Waiting = tuple[Any, "asyncio.Future[Any]"]
@@ -71,14 +71,14 @@ class GroupCommit:
     async def _write(self, key: tuple[Write[Any, Any], str], batch: Sequence[_Waiting]) -> None:
         write, thing = key
         try:
-            async with self._database.begin() as work:
-                outcomes = await write(work, thing, [act for act, _ in batch])
+            async with self._database.begin() as tx:
+                outcomes = await write(tx, thing, [act for act, _ in batch])
         except asyncio.CancelledError:
             _settle(batch, [Unavailable()] * len(batch))
             raise
-        except Exception as fault:
-            if len(batch) == 1 or isinstance(refusal_for(fault), Unavailable):
-                _settle(batch, [fault] * len(batch))
+        except Exception as error:
+            if len(batch) == 1 or isinstance(refusal_for(error), Unavailable):
+                _settle(batch, [error] * len(batch))
                 return
             for one in batch:  # write each on its own, so that only the faulty one fails
                 await self._write(key, [one])
@@ -104,9 +104,9 @@ async def mandates_in_batch(request: Request) -> RepresentedNow:
         if named is not None:
             return [named]
         state = request.app.state
-        async with state.database.read() as reading:
+        async with state.database.read() as db:
             found: Sequence[str] = await state.service.represented(
-                reading, subject, scope, former, named
+                db, subject, scope, former, named
             )
         return found
 

@@ -12,8 +12,8 @@ from sqlalchemy.exc import DBAPIError
 
 from shared.db.errors import LOCK_NOT_AVAILABLE, sqlstate_of
 from shared.db.event_tables import idempotency_keys
-from shared.db.transaction import Work
-from shared.http.dependencies import CurrentActor, CurrentWork
+from shared.db.transaction import Transaction
+from shared.http.dependencies import CurrentActor, CurrentTransaction
 from shared.http.problems import KeyMalformed, KeyUsedDifferently, StillRunning
 
 HEADER = "Idempotency-Key"
@@ -23,7 +23,7 @@ KEPT_HEADERS = ("content-type", "content-language", "etag", "location", "cache-c
 _WELL_FORMED = re.compile(r"^[\x21-\x7e]{1,255}$")
 
 
-class AnsweredBefore(Exception):
+class IdempotentReplay(Exception):
     """A request with the same key got ``response``. The route sends it again, and the handler does not run."""
 
     def __init__(self, response: Response) -> None:
@@ -31,10 +31,10 @@ class AnsweredBefore(Exception):
         self.response = response
 
 
-async def claim_key(request: Request, work: CurrentWork, actor: CurrentActor) -> None:
+async def claim_key(request: Request, tx: CurrentTransaction, actor: CurrentActor) -> None:
     """The dependency of each POST that stores its key, if it has one.
 
-    Raises AnsweredBefore, KeyMalformed, KeyUsedDifferently, or StillRunning if the first request with the key has not finished.
+    Raises IdempotentReplay, KeyMalformed, KeyUsedDifferently, or StillRunning if the first request with the key has not finished.
     """
     if HEADER not in request.headers or request.scope["gongyue.record"].unrecorded:
         return
@@ -54,7 +54,7 @@ async def claim_key(request: Request, work: CurrentWork, actor: CurrentActor) ->
     }
     try:
         # Inserts the key, or returns the row that is there. Its status is 0 if the key is new.
-        claimed = await work.one(
+        claimed = await tx.one(
             """
             INSERT INTO idempotency_keys (principal, operation, key, fingerprint, status, headers, body)
             SELECT :principal, :operation, :key, :fingerprint, 0, '{}', ''
@@ -65,15 +65,15 @@ async def claim_key(request: Request, work: CurrentWork, actor: CurrentActor) ->
             **own,
             wait=str(WAIT_MILLISECONDS),
         )
-    except DBAPIError as fault:
-        if sqlstate_of(fault) == LOCK_NOT_AVAILABLE:
+    except DBAPIError as error:
+        if sqlstate_of(error) == LOCK_NOT_AVAILABLE:
             raise StillRunning from None
         raise
     if claimed.fingerprint != own["fingerprint"]:
         raise KeyUsedDifferently
     if claimed.status:
         headers = {**claimed.headers, "Idempotency-Replayed": "true"}
-        raise AnsweredBefore(Response(claimed.body, status_code=claimed.status, headers=headers))
+        raise IdempotentReplay(Response(claimed.body, status_code=claimed.status, headers=headers))
     request.state.claimed_key = own
 
 
@@ -85,13 +85,13 @@ async def _content(request: Request) -> bytes:
     return str(upload.sha256).encode() if upload.size else b""
 
 
-async def keep_answer(work: Work, request: Request, response: Response) -> None:
+async def store_response(tx: Transaction, request: Request, response: Response) -> None:
     """Store the response under the key that the request has claimed, if any. One with ``Cache-Control: no-store`` frees the key."""
     own = getattr(request.state, "claimed_key", None)
     if own is None:
         return
     if response.headers.get("cache-control") == "no-store":
-        await work.run(
+        await tx.run(
             """
             DELETE FROM idempotency_keys
             WHERE principal = :principal AND operation = :operation AND key = :key
@@ -104,4 +104,4 @@ async def keep_answer(work: Work, request: Request, response: Response) -> None:
             "headers": {k: v for k, v in response.headers.items() if k in KEPT_HEADERS},
             "body": bytes(response.body),
         }
-        await work.save(idempotency_keys, {**own, **answer})
+        await tx.save(idempotency_keys, {**own, **answer})

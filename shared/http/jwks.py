@@ -144,8 +144,8 @@ class IssuerKeys:
             answer = await fetch_key_set(self._url, self._transport, self._tls)
             self._keys = read_keys(answer, self._algorithms)
             self._fetched_at = self._clock()
-        except Exception as fault:  # the response is untrusted input and may break any library
-            log.warning("issuer_keys_not_refreshed", fault=type(fault).__name__, reason=str(fault))
+        except Exception as error:  # the response is untrusted input and may break any library
+            log.warning("issuer_keys_not_refreshed", fault=type(error).__name__, reason=str(error))
         self._tried_at = self._clock()
 
 

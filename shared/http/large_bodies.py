@@ -10,8 +10,8 @@ from typing import Annotated, Any, TypeVar
 from fastapi.exceptions import RequestValidationError
 from pydantic import TypeAdapter, ValidationError
 
-from shared.http.faults import fields_of
 from shared.http.problems import MOST_ERRORS
+from shared.http.validation import fields_of
 
 T = TypeVar("T")
 

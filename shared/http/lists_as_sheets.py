@@ -12,8 +12,8 @@ from typing import Annotated, Any, Union, get_args, get_origin
 from fastapi import Request, Response
 from pydantic import BaseModel
 
-from shared.http.faults import Handle, fields_of
 from shared.http.spreadsheet import CSV, XLSX, as_csv, as_xlsx
+from shared.http.validation import Handle, fields_of
 from shared.kernel.headers import JSON, preferred
 
 MARK = "\ufeff"

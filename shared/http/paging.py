@@ -13,7 +13,7 @@ from pydantic import BaseModel, ConfigDict, Field
 from sqlalchemy import Row, Select
 
 from shared.db.pagination import Keyset
-from shared.db.transaction import CACHED_STATEMENTS, Reading
+from shared.db.transaction import CACHED_STATEMENTS, Reader
 from shared.http.declarations import declares
 from shared.http.dependencies import CurrentActor
 from shared.http.lists_as_sheets import wanted_table
@@ -53,7 +53,7 @@ class Pager:
 
     async def page(
         self,
-        reading: Reading,
+        db: Reader,
         statement: Select[Any],
         view: Callable[[Row[Any]], T],
         /,
@@ -76,7 +76,7 @@ class Pager:
         if self._cursor is not None:
             selected = keyset.next_page
             values |= zip(keyset.parameters, self._position(self._cursor), strict=True)
-        rows = await reading.rows(selected, **values)
+        rows = await db.rows(selected, **values)
         next_cursor = None
         if len(rows) > limit and self._is_whole:
             raise TableTooLong(most=limit)

@@ -253,19 +253,19 @@ def problem(request: Request, refusal: Refusal) -> Response:
     return JSONResponse(body, status_code=body["status"], media_type=MEDIA_TYPE, headers=headers)
 
 
-def invalid_request(fault: RequestValidationError) -> InvalidRequest:
+def invalid_request(exc: RequestValidationError) -> InvalidRequest:
     """The refusal for faults in the form of a request."""
-    errors = fault.errors()[:MOST_ERRORS]
-    return InvalidRequest(errors=[_with_place(error, fault.body) for error in errors])
+    errors = exc.errors()[:MOST_ERRORS]
+    return InvalidRequest(errors=[_with_place(error, exc.body) for error in errors])
 
 
-def refusal_for(fault: BaseException) -> Refusal:
+def refusal_for(error: BaseException) -> Refusal:
     """The refusal that is returned for an unexpected exception: Unavailable if it is temporary, else InternalFault."""
-    if isinstance(fault, PoolTimeout | ConnectionError | TimeoutError):
+    if isinstance(error, PoolTimeout | ConnectionError | TimeoutError):
         return Unavailable()
-    if isinstance(fault, DBAPIError) and fault.connection_invalidated:
+    if isinstance(error, DBAPIError) and error.connection_invalidated:
         return Unavailable()
-    if sqlstate_of(fault)[:2] in ("08", "40", "53", "55", "57"):
+    if sqlstate_of(error)[:2] in ("08", "40", "53", "55", "57"):
         return Unavailable()
     return InternalFault()
 
@@ -284,23 +284,23 @@ def install(app: Starlette) -> None:
         assert isinstance(refusal, Refusal)
         return problem(request, refusal)
 
-    async def on_unreadable(request: Request, fault: Exception) -> Response:
-        assert isinstance(fault, UnreadableBody)
-        kind = InvalidRequest if fault.is_well_formed else BodyUnreadable
-        return problem(request, kind(errors=[{"pointer": fault.pointer, "code": fault.code}]))
+    async def on_unreadable(request: Request, error: Exception) -> Response:
+        assert isinstance(error, UnreadableBody)
+        kind = InvalidRequest if error.is_well_formed else BodyUnreadable
+        return problem(request, kind(errors=[{"pointer": error.pointer, "code": error.code}]))
 
-    async def on_invalid(request: Request, fault: Exception) -> Response:
-        assert isinstance(fault, RequestValidationError)
-        return problem(request, invalid_request(fault))
+    async def on_invalid(request: Request, error: Exception) -> Response:
+        assert isinstance(error, RequestValidationError)
+        return problem(request, invalid_request(error))
 
-    async def on_http(request: Request, fault: Exception) -> Response:
-        assert isinstance(fault, HTTPException)
+    async def on_http(request: Request, error: Exception) -> Response:
+        assert isinstance(error, HTTPException)
         kind = {404: NotFound, 405: MethodNotAllowed, 415: MediaTypeUnsupported}.get(
-            fault.status_code, InvalidRequest
+            error.status_code, InvalidRequest
         )
         response = problem(request, kind())
         if kind is MethodNotAllowed:
-            response.headers["Allow"] = _allowed(request, fault.headers or {})
+            response.headers["Allow"] = _allowed(request, error.headers or {})
         return response
 
     app.add_exception_handler(Refusal, on_refusal)

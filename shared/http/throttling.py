@@ -12,7 +12,7 @@ from fastapi import Request
 from shared.http.dependencies import CurrentActor
 from shared.kernel.errors import TooOften
 
-MOST_KEPT = 10_000
+MOST_TRACKED = 10_000
 PATIENCE_SECONDS = 10
 
 
@@ -22,7 +22,7 @@ class Limits:
     def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
         self._clock = clock
         self._full_at: dict[Hashable, float] = {}
-        self._most_kept = MOST_KEPT
+        self._most_tracked = MOST_TRACKED
 
     def check(self, key: Hashable, most: int, seconds: int) -> None:
         """Count one use of ``key``. Raises TooOften if there were ``most`` in about ``seconds``."""
@@ -30,9 +30,11 @@ class Limits:
         full_at = max(self._full_at.get(key, now), now) + pause
         if full_at - now > seconds:
             raise TooOften(retry_after=ceil(full_at - now - seconds))
-        if len(self._full_at) >= self._most_kept:
+        if len(self._full_at) >= self._most_tracked:
             self._full_at = {kept: at for kept, at in self._full_at.items() if at > now}
-            self._most_kept = max(MOST_KEPT, 2 * len(self._full_at))  # not for each use in a flood
+            self._most_tracked = max(
+                MOST_TRACKED, 2 * len(self._full_at)
+            )  # not for each use in a flood
         self._full_at[key] = full_at
 
     def give_back(self, key: Hashable, most: int, seconds: int) -> None:
@@ -63,7 +65,7 @@ class Writers:
         self._places = asyncio.Semaphore(most)
 
     @asynccontextmanager
-    async def place(self) -> AsyncIterator[None]:
+    async def slot(self) -> AsyncIterator[None]:
         """Hold a place until the block ends. Raises TimeoutError if none is free in time."""
         async with asyncio.timeout(PATIENCE_SECONDS):
             await self._places.acquire()

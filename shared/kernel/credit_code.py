@@ -19,7 +19,7 @@ def normalised(text: str) -> str:
     return _AROUND.sub("", retyped(text)).upper()
 
 
-def fault_of_identifier(number: str) -> str | None:
+def identifier_error(number: str) -> str | None:
     """The reason why ``number`` (normalised) is not a valid identifier. None if it is valid."""
     if not number:
         return "missing"

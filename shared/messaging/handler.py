@@ -12,7 +12,7 @@ from sqlalchemy import text
 from shared.contracts.base import Event
 from shared.db.database import Database
 from shared.db.stored_times import due_at
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 from shared.kernel.errors import NotFound, Refusal
 from shared.logs import get_logger, origin
@@ -62,28 +62,28 @@ class Incoming:
 
 
 @dataclass(frozen=True, slots=True)
-class Reaction:
+class EventHandler:
     """What a service does when it receives an event.
 
-    With ``at_once``, ``handle`` gets all its events of a batch in one call, before the other reactions run. Use it only if
+    With ``at_once``, ``handle`` gets all its events of a batch in one call, before the other event handlers run. Use it only if
     the order relative to other events does not matter.
     """
 
-    handle: Callable[[Work, Sequence[Any]], Awaitable[object]]
+    handle: Callable[[Transaction, Sequence[Any]], Awaitable[object]]
     at_once: bool = False
 
 
-def each(react: Callable[[Work, Any], Awaitable[None]]) -> Reaction:
-    """A reaction that calls ``react`` for each event."""
+def each(handle_one: Callable[[Transaction, Any], Awaitable[None]]) -> EventHandler:
+    """An event handler that calls ``handle_one`` for each event."""
 
-    async def handle(work: Work, events: Sequence[Any]) -> None:
+    async def handle(tx: Transaction, events: Sequence[Any]) -> None:
         for event in events:
-            await react(work, event)
+            await handle_one(tx, event)
 
-    return Reaction(handle)
+    return EventHandler(handle)
 
 
-Reactions = Mapping[type[Event], Sequence[Reaction]]
+EventHandlers = Mapping[type[Event], Sequence[EventHandler]]
 
 
 _CLAIM = text(
@@ -104,14 +104,14 @@ _SECONDS_UNTIL_DUE = text(
 """Events that wait for an earlier one count as due, because another process may be handling that one."""
 
 
-class Handler:
-    """Runs the reactions of a service to its incoming events. Several processes can do so at the same time."""
+class EventDispatcher:
+    """Runs the event handlers of a service to its incoming events. Several processes can do so at the same time."""
 
-    def __init__(self, database: Database, reactions: Reactions) -> None:
+    def __init__(self, database: Database, handlers: EventHandlers) -> None:
         self._database = database
-        self._reactions = reactions
-        self._events = {event.type: event for event in reactions}
-        self._understood = understood_types(reactions)
+        self._handlers = handlers
+        self._events = {event.type: event for event in handlers}
+        self._understood = understood_types(handlers)
         self._alarm = database.wakeups.alarm(Topic.INCOMING_EVENTS)
 
     async def run(self) -> None:
@@ -131,80 +131,78 @@ class Handler:
         """Handle one batch of events and return their number. If one of them fails, handle them one by one."""
         try:
             return await self._handle(self._all_at_once)
-        except Exception as fault:
-            log.info("batch_failed", fault=type(fault).__name__)
+        except Exception as error:
+            log.info("batch_failed", fault=type(error).__name__)
             return await self._handle(self._one_by_one)
 
     def unknown_types(self, events: Iterable[Incoming]) -> list[str]:
         """The types of those ``events`` that are kept for a release that understands them."""
         return [event.type for event in events if event.type not in self._understood]
 
-    async def react_to(self, work: Work, events: Sequence[Incoming]) -> None:
-        """Run the reactions to ``events`` in order. Passes on exceptions, so that the transaction is rolled back."""
+    async def dispatch(self, tx: Transaction, events: Sequence[Incoming]) -> None:
+        """Run the handlers for ``events`` in order. Passes on exceptions, so that the transaction is rolled back."""
         known = [(row, event) for row in events if (event := self._event(row)) is not None]
-        together: dict[Reaction, list[Event]] = defaultdict(list)
+        together: dict[EventHandler, list[Event]] = defaultdict(list)
         for _, event in known:
-            for reaction in self._reactions[type(event)]:
-                if reaction.at_once:
-                    together[reaction].append(event)
-        for reaction, batch in together.items():
-            await reaction.handle(work, batch)
+            for handle in self._handlers[type(event)]:
+                if handle.at_once:
+                    together[handle].append(event)
+        for handle, batch in together.items():
+            await handle.handle(tx, batch)
         for row, event in known:
-            await _react(
-                work, row, event, [r for r in self._reactions[type(event)] if not r.at_once]
-            )
+            await _handle(tx, row, event, [r for r in self._handlers[type(event)] if not r.at_once])
 
     async def _seconds_until_due(self) -> float | None:
-        async with self._database.read() as reading:
-            seconds: float | None = await reading.value(_SECONDS_UNTIL_DUE)
+        async with self._database.read() as db:
+            seconds: float | None = await db.value(_SECONDS_UNTIL_DUE)
         return seconds
 
     async def _handle(self, how: "_How") -> int:
-        async with self._database.begin() as work:
-            claimed = await work.rows(_CLAIM, aggregates=AGGREGATES)
+        async with self._database.begin() as tx:
+            claimed = await tx.rows(_CLAIM, aggregates=AGGREGATES)
             if not claimed:
                 return 0
             # Kept plans are from when the tables were empty. With them, each of many batches would read whole tables.
-            await work.run("SELECT set_config('plan_cache_mode', 'force_custom_plan', true)")
+            await tx.run("SELECT set_config('plan_cache_mode', 'force_custom_plan', true)")
             handled = {(row.source, row.aggregate_id): row.handled for row in claimed}
-            runs = _contiguous_runs(handled, await _next_of(work, handled))
-            work.wakes.add(Topic.TIMERS)
-            return await how(work, runs)
+            runs = _contiguous_runs(handled, await _next_of(tx, handled))
+            tx.wakes.add(Topic.TIMERS)
+            return await how(tx, runs)
 
-    async def _all_at_once(self, work: Work, runs: Sequence["_Run"]) -> int:
+    async def _all_at_once(self, tx: Transaction, runs: Sequence["_Run"]) -> int:
         rows = [row for run in runs for row in run.rows]
-        await self.react_to(work, rows)
-        await _settle(work, rows, "done", unknown=self.unknown_types(rows))
+        await self.dispatch(tx, rows)
+        await _settle(tx, rows, "done", unknown=self.unknown_types(rows))
         return len(rows)
 
-    async def _one_by_one(self, work: Work, runs: Sequence["_Run"]) -> int:
+    async def _one_by_one(self, tx: Transaction, runs: Sequence["_Run"]) -> int:
         count = 0
         for run in runs:
             for row in run.rows:
                 try:
-                    async with work.savepoint():
+                    async with tx.savepoint():
                         if (event := self._event(row)) is not None:
-                            await _react(work, row, event, self._reactions[type(event)])
+                            await _handle(tx, row, event, self._handlers[type(event)])
                 except NotFound as refusal:
                     # An event of another aggregate may not have arrived yet.
-                    await _retry_later(work, row, refusal.code)
+                    await _retry_later(tx, row, refusal.code)
                     break
                 except Refusal as refusal:
                     log.warning(
                         "event_refused", type=row.type, event_id=row.event_id, code=refusal.code
                     )
-                    await _settle(work, [row], "refused", error=refusal.code)
-                except Exception as fault:
+                    await _settle(tx, [row], "refused", error=refusal.code)
+                except Exception as error:
                     log.exception("reaction_failed", type=row.type, event_id=row.event_id)
-                    await _retry_later(work, row, type(fault).__name__)
+                    await _retry_later(tx, row, type(error).__name__)
                     break
                 else:
-                    await _settle(work, [row], "done", unknown=self.unknown_types([row]))
+                    await _settle(tx, [row], "done", unknown=self.unknown_types([row]))
                 count += 1
         return count
 
     def _event(self, row: Incoming) -> Event | None:
-        """The event in ``row``, or None if there is no reaction to it."""
+        """The event in ``row``, or None if there is no handler for it."""
         event = self._events.get(row.type)
         return None if event is None else event.model_validate(json.loads(row.body)["data"])
 
@@ -217,7 +215,7 @@ class _Run:
     rows: list[Incoming]
 
 
-_How = Callable[[Work, Sequence[_Run]], Awaitable[int]]
+_How = Callable[[Transaction, Sequence[_Run]], Awaitable[int]]
 
 
 _NEXT = text(
@@ -236,8 +234,8 @@ _NEXT = text(
 )
 
 
-async def _next_of(work: Work, aggregates: Collection[Aggregate]) -> list[Incoming]:
-    rows = await work.rows(
+async def _next_of(tx: Transaction, aggregates: Collection[Aggregate]) -> list[Incoming]:
+    rows = await tx.rows(
         _NEXT,
         sources=[source for source, _ in aggregates],
         ids=[aggregate_id for _, aggregate_id in aggregates],
@@ -262,20 +260,22 @@ def _contiguous_runs(handled: Mapping[Aggregate, int], rows: Iterable[Incoming])
     return [run for run in runs.values() if run.rows]
 
 
-async def _react(work: Work, row: Incoming, event: Event, reactions: Sequence[Reaction]) -> None:
-    if not reactions:
+async def _handle(
+    tx: Transaction, row: Incoming, event: Event, handlers: Sequence[EventHandler]
+) -> None:
+    if not handlers:
         return
     envelope = json.loads(row.body)
-    work.event_id = row.event_id
+    tx.event_id = row.event_id
     span, trace = start_span(envelope.get("traceparent"), is_request=False)
     with origin(envelope.get("requestid"), trace):
-        for reaction in reactions:
-            await reaction.handle(work, [event])
+        for handle in handlers:
+            await handle.handle(tx, [event])
     end_span(span, f"handle {row.type}", {})
 
 
 async def _settle(
-    work: Work,
+    tx: Transaction,
     rows: Sequence[Incoming],
     status: str,
     *,
@@ -286,7 +286,7 @@ async def _settle(
 
     Those of ``unknown`` types are kept for a later release.
     """
-    await work.run(
+    await tx.run(
         """
         WITH advanced AS (
             UPDATE incoming_aggregates AS a SET handled = greatest(a.handled, settled.sequence)
@@ -312,11 +312,11 @@ async def _settle(
     )
 
 
-async def _retry_later(work: Work, row: Incoming, error: str) -> None:
+async def _retry_later(tx: Transaction, row: Incoming, error: str) -> None:
     is_dead = row.attempts >= len(RETRY_SECONDS)
     if is_dead:
         log.error("event_dead", type=row.type, event_id=row.event_id, error=error)
-    await work.run(
+    await tx.run(
         """
         UPDATE incoming_events SET attempts = attempts + 1, last_error = :error, status = :status,
             next_attempt_at = coalesce(clock_timestamp() + make_interval(secs => :pause), next_attempt_at)

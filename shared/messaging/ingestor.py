@@ -17,10 +17,10 @@ from shared.contracts.base import MAX_ENVELOPE_BYTES, Envelope
 from shared.db.database import Database
 from shared.db.errors import driver_error, is_invalid_value
 from shared.db.event_tables import poison_messages
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 from shared.logs import get_logger
-from shared.messaging.handler import Aggregate, Handler, Incoming
+from shared.messaging.handler import Aggregate, EventDispatcher, Incoming
 
 log = get_logger(__name__)
 
@@ -50,7 +50,7 @@ class Ingestor:
     def __init__(
         self,
         database: Database,
-        handler: Handler,
+        handler: EventDispatcher,
         note_duplicates: Callable[[int], None] = lambda _count: None,
         may_begin: asyncio.Event | None = None,
     ) -> None:
@@ -70,12 +70,12 @@ class Ingestor:
         """Store ``bodies`` in one transaction, each event once. Store invalid messages as poison, with the reason."""
         await self._begin()
         try:
-            async with self._database.begin_untimed() as work:
-                self._note_duplicates(await take_in(work, bodies))
-        except DBAPIError as fault:
-            if not is_invalid_value(fault):
+            async with self._database.begin_untimed() as tx:
+                self._note_duplicates(await take_in(tx, bodies))
+        except DBAPIError as error:
+            if not is_invalid_value(error):
                 raise
-            await self._ingest_singly(bodies, type(driver_error(fault)).__name__)
+            await self._ingest_singly(bodies, type(driver_error(error)).__name__)
 
     async def ingest_in_doubt(self, body: bytes) -> None:
         """Store a message that was delivered before, or put it aside if it ended ``MOST_TRIES`` processes.
@@ -85,9 +85,9 @@ class Ingestor:
         """
         sha256 = hashlib.sha256(body).hexdigest()
         if sha256 not in self._tried:
-            async with self._database.begin_untimed() as work:
+            async with self._database.begin_untimed() as tx:
                 kept = body[:MAX_ENVELOPE_BYTES]
-                tries = await work.value(
+                tries = await tx.value(
                     """
                     INSERT INTO poison_messages (sha256, reason, body, tries)
                     VALUES (:sha256, 'it ended the processes that read it', CAST(:body AS bytea), 1)
@@ -104,8 +104,8 @@ class Ingestor:
                 return
             self._tried.add(sha256)
         await self.ingest([body])
-        async with self._database.begin_untimed() as work:
-            await work.run(
+        async with self._database.begin_untimed() as tx:
+            await tx.run(
                 "DELETE FROM poison_messages WHERE sha256 = :sha256 AND tries IS NOT NULL",
                 sha256=sha256,
             )
@@ -120,24 +120,24 @@ class Ingestor:
             for body in bodies:
                 await self.ingest([body])
             return
-        async with self._database.begin_untimed() as work:
-            await _keep_poison(work, [(bodies[0], f"the database refuses its values: {reason}")])
+        async with self._database.begin_untimed() as tx:
+            await _store_poison(tx, [(bodies[0], f"the database refuses its values: {reason}")])
 
     async def _handle_promptly(self, bodies: Sequence[bytes]) -> bool:
         """Store and handle all messages in one transaction. False if that failed; then nothing has changed."""
         try:
             events = [_decode(body) for body in bodies]
-            async with self._database.begin_untimed() as work:
-                await _store_as_handled(work, events, self._handler.unknown_types(events))
-                work.wakes.add(Topic.TIMERS)
-                await self._handler.react_to(work, events)
+            async with self._database.begin_untimed() as tx:
+                await _store_as_handled(tx, events, self._handler.unknown_types(events))
+                tx.wakes.add(Topic.TIMERS)
+                await self._handler.dispatch(tx, events)
         except (_Poison, _NotNext):
             return False
-        except DBAPIError as fault:
-            log.warning("events_not_handled_promptly", fault=type(driver_error(fault)).__name__)
+        except DBAPIError as error:
+            log.warning("events_not_handled_promptly", fault=type(driver_error(error)).__name__)
             return False
-        except Exception as fault:  # in the reaction to one of the events
-            log.info("events_not_handled_promptly", fault=type(fault).__name__)
+        except Exception as error:  # in the handler for one of the events
+            log.info("events_not_handled_promptly", fault=type(error).__name__)
             return False
         return True
 
@@ -174,7 +174,7 @@ _FIND = text(
 """Returns the events that were stored before. A replay can leave out earlier events, for which they then need not wait."""
 
 
-async def take_in(work: Work, bodies: Sequence[bytes]) -> int:
+async def take_in(tx: Transaction, bodies: Sequence[bytes]) -> int:
     """Store ``bodies``, each event once, and invalid messages as poison. Returns the number of duplicates."""
     events: dict[str, tuple[Incoming, bytes]] = {}
     poison: list[tuple[bytes, str]] = []
@@ -185,15 +185,15 @@ async def take_in(work: Work, bodies: Sequence[bytes]) -> int:
             poison.append((body, str(reason)))
         else:
             events.setdefault(event.event_id, (event, body))
-    rows = await work.rows(_STORE, **_columns([event for event, _ in events.values()]))
+    rows = await tx.rows(_STORE, **_columns([event for event, _ in events.values()]))
     if others := events.keys() - {row.event_id for row in rows}:
-        known = await work.rows(_FIND, **_columns([events[id][0] for id in others]))
+        known = await tx.rows(_FIND, **_columns([events[id][0] for id in others]))
         poison.extend(
             (events[id][1], "its sequence belongs to another event")
             for id in others - {row.event_id for row in known}
         )
-    await _keep_poison(work, poison)
-    work.wakes.update((Topic.INCOMING_EVENTS, Topic.TIMERS))
+    await _store_poison(tx, poison)
+    tx.wakes.update((Topic.INCOMING_EVENTS, Topic.TIMERS))
     return len(bodies) - len(poison) - len(rows)
 
 
@@ -210,8 +210,8 @@ def _decode(body: bytes) -> Incoming:
         raise _Poison("too large")
     try:
         event = Envelope.model_validate_json(body)
-    except ValidationError as fault:
-        where = ".".join(str(part) for part in fault.errors(include_input=False)[0]["loc"])
+    except ValidationError as error:
+        where = ".".join(str(part) for part in error.errors(include_input=False)[0]["loc"])
         raise _Poison(f"not an envelope: {where}"[:200]) from None
     if not event.type.startswith(f"{event.publisher}."):
         raise _Poison("published by the wrong service")
@@ -280,12 +280,14 @@ The result leaves out aggregates that are locked by another process or have pend
 """
 
 
-async def _store_as_handled(work: Work, events: Sequence[Incoming], unknown: Sequence[str]) -> None:
+async def _store_as_handled(
+    tx: Transaction, events: Sequence[Incoming], unknown: Sequence[str]
+) -> None:
     """Store ``events`` with the status ``done``. The caller must handle them in the same transaction. Raises _NotNext.
 
     Those of ``unknown`` types are kept for a later release.
     """
-    rows = await work.rows(_STORE_AS_HANDLED, unknown=unknown, **_columns(events))
+    rows = await tx.rows(_STORE_AS_HANDLED, unknown=unknown, **_columns(events))
     if not rows or rows[0].stored < len(events):
         raise _NotNext
     handled: dict[Aggregate, int] = {(row.source, row.aggregate_id): row.handled for row in rows}
@@ -293,13 +295,13 @@ async def _store_as_handled(work: Work, events: Sequence[Incoming], unknown: Seq
         if handled.get(event.aggregate) != event.follows:
             raise _NotNext
         handled[event.aggregate] = event.sequence
-    work.now = rows[0].now
+    tx.now = rows[0].now
 
 
-async def _keep_poison(work: Work, poison: Sequence[tuple[bytes, str]]) -> None:
+async def _store_poison(tx: Transaction, poison: Sequence[tuple[bytes, str]]) -> None:
     if not poison:
         return
-    await work.save(
+    await tx.save(
         poison_messages,
         *(
             {

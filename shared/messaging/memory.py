@@ -70,7 +70,7 @@ async def _is_stored(service: str, consumer: Consumer | None, bodies: Sequence[b
         return False
     try:
         await consumer.ingest(bodies)
-    except Exception as fault:
-        log.warning("listener_unavailable", service=service, fault=type(fault).__name__)
+    except Exception as error:
+        log.warning("listener_unavailable", service=service, fault=type(error).__name__)
         return False
     return True

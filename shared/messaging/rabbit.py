@@ -90,10 +90,10 @@ class RabbitBus:
                     CONNECT_SECONDS,
                 )
                 self._frames = cast("FrameChannel", await self._channel.get_underlay_channel())
-            except (*_LOST, TimeoutError) as fault:
+            except (*_LOST, TimeoutError) as error:
                 await self._drop()
                 _end_if_cancelled()
-                raise BusUnavailable(type(fault).__name__) from fault
+                raise BusUnavailable(type(error).__name__) from error
             _end_if_cancelled()
 
     async def publish(self, messages: Sequence[Message]) -> list[PublishResult]:
@@ -300,8 +300,8 @@ async def _insist(store: Callable[[], Awaitable[None]]) -> None:
     while True:
         try:
             return await store()
-        except Exception as fault:
-            pause = part_failed(fault)
+        except Exception as error:
+            pause = part_failed(error)
         await asyncio.sleep(pause)
 
 

@@ -7,7 +7,7 @@ from sqlalchemy import Row, text
 
 from shared.db.database import Database
 from shared.db.stored_times import due_at
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.db.wakeups import CALM_SECONDS, Topic
 from shared.messaging.bus import Bus, BusUnavailable, Message, PublishResult
 from shared.workers import part_failed
@@ -83,8 +83,8 @@ class Relay:
                 await self._alarm.rest(self._seconds_until_due, CALM_SECONDS)
 
     async def _seconds_until_due(self) -> float | None:
-        async with self._database.read() as reading:
-            seconds: float | None = await reading.value(_SECONDS_UNTIL_DUE)
+        async with self._database.read() as db:
+            seconds: float | None = await db.value(_SECONDS_UNTIL_DUE)
         return seconds
 
     async def publish_waiting(self) -> int:
@@ -95,8 +95,8 @@ class Relay:
     async def _publish_events(self) -> tuple[int, bool]:
         """Returns the number of accepted events, and whether replays may be waiting."""
         await self._bus.ready()
-        async with self._database.begin_untimed() as work:
-            rows = await work.rows(_CLAIM, heads=HEADS, followers=FOLLOWERS)
+        async with self._database.begin_untimed() as tx:
+            rows = await tx.rows(_CLAIM, heads=HEADS, followers=FOLLOWERS)
             if not rows:
                 return 0, True
             outcomes = await self._bus.publish(
@@ -108,16 +108,16 @@ class Relay:
             self._reached("after_confirm")
             if not _UNCONFIRMED.isdisjoint(outcomes):  # for example if it has no memory left
                 part_failed(BusUnavailable("the broker does not confirm events"))
-            return await _note_outcomes(work, rows, outcomes), rows[0].replays_wait
+            return await _note_outcomes(tx, rows, outcomes), rows[0].replays_wait
 
     async def _publish_replays(self) -> int:
-        async with self._database.begin_untimed() as work:
-            is_locked = await work.value(
+        async with self._database.begin_untimed() as tx:
+            is_locked = await tx.value(
                 "SELECT pg_try_advisory_xact_lock(hashtext('outgoing_replays'))"
             )
             if not is_locked:
                 return 0
-            rows = await work.rows(
+            rows = await tx.rows(
                 """
                 SELECT position, asker, event_id, type, body FROM outgoing_replays ORDER BY position LIMIT :heads
                 """,
@@ -135,7 +135,7 @@ class Relay:
                 if outcome not in (PublishResult.ACCEPTED, PublishResult.UNROUTABLE):
                     break
                 finished.append(row.position)
-            await work.run(
+            await tx.run(
                 "DELETE FROM outgoing_replays WHERE position = ANY (:positions)", positions=finished
             )
             return len(finished)
@@ -153,7 +153,7 @@ def _without_repeated_ids(rows: Sequence[Row[Any]]) -> list[Row[Any]]:
 
 
 async def _note_outcomes(
-    work: Work, rows: Sequence[Row[Any]], outcomes: Sequence[PublishResult]
+    tx: Transaction, rows: Sequence[Row[Any]], outcomes: Sequence[PublishResult]
 ) -> int:
     stopped: set[str] = set()
     published = []
@@ -164,7 +164,7 @@ async def _note_outcomes(
             published.append(row.event_id)
             continue
         stopped.add(row.aggregate_id)
-        await work.run(
+        await tx.run(
             """
             UPDATE outgoing_events SET attempts = attempts + :counted, last_error = :error,
                 next_attempt_at = clock_timestamp() + make_interval(secs => :pause)
@@ -177,7 +177,7 @@ async def _note_outcomes(
         )
     if published:
         # Does not wait until the commit is on disk. If the database crashes and loses it, the events are published again.
-        await work.run(
+        await tx.run(
             """
             UPDATE outgoing_events SET published_at = clock_timestamp(), last_error = NULL
             FROM set_config('synchronous_commit', 'off', true)

@@ -11,11 +11,11 @@ from shared.db.roster import watermark
 from shared.db.roster_changes import ROSTER_EVENTS
 from shared.db.rulebooks import rulebooks
 from shared.db.stored_times import past
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 from shared.kernel.ids import new_id
 from shared.logs import get_logger
-from shared.messaging.handler import Reactions, each
+from shared.messaging.handler import EventHandlers, each
 
 log = get_logger(__name__)
 
@@ -26,12 +26,12 @@ GAP = timedelta(seconds=60)
 _ANY_RULEBOOK = select(rulebooks.c.version).limit(1)
 
 
-def answers_of(publisher: str) -> Reactions:
-    """The reactions of ``publisher`` to replay requests of other services."""
+def answers_of(publisher: str) -> EventHandlers:
+    """The event handlers of ``publisher`` to replay requests of other services."""
 
-    async def answer(work: Work, request: ReplayRequested) -> None:
+    async def answer(tx: Transaction, request: ReplayRequested) -> None:
         if request.publisher == publisher:
-            await replay_events(work, request)
+            await replay_events(tx, request)
 
     requests = (
         entry.event
@@ -41,10 +41,10 @@ def answers_of(publisher: str) -> Reactions:
     return {request: [each(answer)] for request in requests}
 
 
-async def replay_events(work: Work, request: ReplayRequested) -> None:
+async def replay_events(tx: Transaction, request: ReplayRequested) -> None:
     """Put the requested events into the table ``outgoing_replays``, as far as they still exist. Only the asker gets them."""
     # Who asks for the register from its first version also gets the events about officers.
-    await work.run(
+    await tx.run(
         """
         INSERT INTO outgoing_replays (asker, event_id, type, body)
         SELECT :asker, event_id, type,
@@ -64,7 +64,7 @@ async def replay_events(work: Work, request: ReplayRequested) -> None:
         before=(request.sequence_from or 1) - 1,
         register_from=request.register_from,
     )
-    work.wakes.add(Topic.OUTGOING_EVENTS)
+    tx.wakes.add(Topic.OUTGOING_EVENTS)
 
 
 _GAPS = text(
@@ -96,11 +96,11 @@ It begins with the events that wait, because they are few, and the aggregates ca
 
 
 async def request_missing_events(
-    work: Work, service: str, request: type[ReplayRequested], gap: timedelta = GAP
+    tx: Transaction, service: str, request: type[ReplayRequested], gap: timedelta = GAP
 ) -> int:
     """Request the missing events of aggregates whose later events have arrived. Returns the number of requests."""
-    rows = await work.rows(_GAPS, gap=gap)
-    await work.announce(
+    rows = await tx.rows(_GAPS, gap=gap)
+    await tx.publish(
         *(
             request(
                 replay_id=new_id("rpl"),
@@ -127,9 +127,9 @@ _NEXT_GAP = text(
 """A machine time, converted to procedure time."""
 
 
-async def next_gap(work: Work, gap: timedelta) -> datetime | None:
+async def next_gap(tx: Transaction, gap: timedelta) -> datetime | None:
     """When ``request_missing_events`` has something to request next, unless the event arrives."""
-    due_at: datetime | None = await work.value(_NEXT_GAP, gap=gap)
+    due_at: datetime | None = await tx.value(_NEXT_GAP, gap=gap)
     return due_at
 
 
@@ -141,18 +141,18 @@ _ARRIVALS_ARE_LATE = text(
 
 
 async def request_missing_register(
-    work: Work, service: str, request: type[ReplayRequested], gap: timedelta = GAP
+    tx: Transaction, service: str, request: type[ReplayRequested], gap: timedelta = GAP
 ) -> int:
     """Request the changes of the register after the watermark if the roster is empty or a change is missing.
 
     Requests all of them if the roster is being rebuilt. Returns the number of requests.
     """
-    known = await watermark(work)
+    known = await watermark(tx)
     if known.is_rebuilt:
-        asked = await _ask(work, service, request, "membership", 10 * gap, 1)
+        asked = await _ask(tx, service, request, "membership", 10 * gap, 1)
         if asked:
             # Lets changes arrive again that were received during a rebuild of the roster but are not in it.
-            await work.run(
+            await tx.run(
                 """
                 DELETE FROM incoming_events
                 WHERE source = 'membership' AND type = ANY (CAST(:types AS text[])) AND status <> 'pending'
@@ -162,11 +162,11 @@ async def request_missing_register(
                 types=[event.type for event in ROSTER_EVENTS],
             )
         return asked
-    is_late = await work.value(_ARRIVALS_ARE_LATE, gap=gap)
+    is_late = await tx.value(_ARRIVALS_ARE_LATE, gap=gap)
     if known.version and not is_late:
         return 0
     pause = gap if is_late else 10 * gap
-    return await _ask(work, service, request, "membership", pause, known.version + 1)
+    return await _ask(tx, service, request, "membership", pause, known.version + 1)
 
 
 _NEXT_LATE_ARRIVAL = text(
@@ -178,32 +178,32 @@ _NEXT_LATE_ARRIVAL = text(
 """A machine time, converted to procedure time."""
 
 
-async def next_register_request(work: Work, gap: timedelta) -> datetime | None:
+async def next_register_request(tx: Transaction, gap: timedelta) -> datetime | None:
     """When ``request_missing_register`` has something to request next."""
-    known = await watermark(work)
-    late_at: datetime | None = await work.value(_NEXT_LATE_ARRIVAL, gap=gap)
+    known = await watermark(tx)
+    late_at: datetime | None = await tx.value(_NEXT_LATE_ARRIVAL, gap=gap)
     if known.version and not known.is_rebuilt:
         return late_at
-    ask_at = await _ask_again_at(work, "membership", 10 * gap)
+    ask_at = await _ask_again_at(tx, "membership", 10 * gap)
     if known.is_rebuilt:
         return ask_at
     return min(ask_at, late_at or ask_at)
 
 
 async def request_missing_convention(
-    work: Work, service: str, request: type[ReplayRequested], gap: timedelta = GAP
+    tx: Transaction, service: str, request: type[ReplayRequested], gap: timedelta = GAP
 ) -> int:
     """Request all versions of convention and rulebook if there is no rulebook yet. Returns the number of requests."""
-    if await work.value(_ANY_RULEBOOK):
+    if await tx.value(_ANY_RULEBOOK):
         return 0
-    return await _ask(work, service, request, "amendments", 10 * gap)
+    return await _ask(tx, service, request, "amendments", 10 * gap)
 
 
-async def next_convention_request(work: Work, gap: timedelta) -> datetime | None:
+async def next_convention_request(tx: Transaction, gap: timedelta) -> datetime | None:
     """When ``request_missing_convention`` has something to request next."""
-    if await work.value(_ANY_RULEBOOK):
+    if await tx.value(_ANY_RULEBOOK):
         return None
-    return await _ask_again_at(work, "amendments", 10 * gap)
+    return await _ask_again_at(tx, "amendments", 10 * gap)
 
 
 _ASK_AGAIN_AT = text(
@@ -216,8 +216,8 @@ _ASK_AGAIN_AT = text(
 """A machine time, converted to procedure time."""
 
 
-async def _ask_again_at(work: Work, publisher: str, pause: timedelta) -> datetime:
-    due_at: datetime = await work.value(
+async def _ask_again_at(tx: Transaction, publisher: str, pause: timedelta) -> datetime:
+    due_at: datetime = await tx.value(
         _ASK_AGAIN_AT, publisher=publisher, retained=RETAINED, pause=pause
     )
     return due_at
@@ -235,7 +235,7 @@ _ASK_AGAIN = text(
 
 
 async def _ask(
-    work: Work,
+    tx: Transaction,
     service: str,
     request: type[ReplayRequested],
     publisher: str,
@@ -243,9 +243,9 @@ async def _ask(
     register_from: int | None = None,
 ) -> int:
     """Request all retained events of ``publisher``, unless the last request was within ``pause``."""
-    if not await work.value(_ASK_AGAIN, publisher=publisher, retained=RETAINED, pause=pause):
+    if not await tx.value(_ASK_AGAIN, publisher=publisher, retained=RETAINED, pause=pause):
         return 0
-    await work.announce(
+    await tx.publish(
         request(
             replay_id=new_id("rpl"),
             publisher=publisher,

@@ -21,27 +21,27 @@ AGAIN_SECONDS = 60.0
 FIRST_TYPES = Path(__file__).with_name("first_types.txt").read_text("utf-8").split()
 """What all releases understand. The first ones do not mark events, so of other types nobody knows whether they did.
 
-Such an event is handled again. So reactions to types that are not in this list must have no second effect.
+Such an event is handled again. So handlers for types that are not in this list must have no second effect.
 """
 
 
-def understood_types(reactions: Collection[type[Event]]) -> frozenset[str]:
-    """The event types that a service with these ``reactions`` understands.
+def understood_types(handlers: Collection[type[Event]]) -> frozenset[str]:
+    """The event types that a service with these ``handlers`` understands.
 
     It also gets, and ignores, the other events of the same aggregates. If it gets those of another aggregate, a later
-    release has asked for them, and has a reaction.
+    release has asked for them, and has an event handler.
     """
-    heard = {(event.type.partition(".")[0], event.aggregate) for event in reactions}
+    heard = {(event.type.partition(".")[0], event.aggregate) for event in handlers}
     ignored = (t for t, e in CATALOG.items() if (e.publisher, e.event.aggregate) in heard)
-    return frozenset((*(event.type for event in reactions), *ignored))
+    return frozenset((*(event.type for event in handlers), *ignored))
 
 
-class KeptEvents:
-    """Lets the handler have the events that were kept for a release with these ``reactions``."""
+class UnknownEvents:
+    """Lets the handler have the events that were kept for a release with these ``handlers``."""
 
-    def __init__(self, database: Database, reactions: Collection[type[Event]]) -> None:
+    def __init__(self, database: Database, handlers: Collection[type[Event]]) -> None:
         self._database = database
-        self._types = [event.type for event in reactions]
+        self._types = [event.type for event in handlers]
         self.are_taken_up = asyncio.Event()
         """Set after the first look. Only then may later events of the same aggregates be handled."""
 
@@ -54,8 +54,8 @@ class KeptEvents:
 
     async def take_up(self) -> int:
         """Let the kept events wait for the handler again. Returns their number."""
-        async with self._database.begin() as work:
-            taken = await work.rows(
+        async with self._database.begin() as tx:
+            taken = await tx.rows(
                 """
                 UPDATE incoming_events
                 SET status = 'pending', attempts = 0, next_attempt_at = clock_timestamp(), handled_at = NULL
@@ -70,6 +70,6 @@ class KeptEvents:
                 first=FIRST_TYPES,
             )
             if taken:
-                work.wakes.add(Topic.INCOMING_EVENTS)
+                tx.wakes.add(Topic.INCOMING_EVENTS)
                 log.info("kept_events_taken_up", count=len(taken))
         return len(taken)

@@ -12,7 +12,7 @@ from pathlib import Path
 from shared.service import Service
 
 ROOT = Path(__file__).parents[2]
-FLOORS = ("shared", "services", "deploy")
+SOURCE_PACKAGES = ("shared", "services", "deploy")
 SERVICES = sorted(file.parent.name for file in ROOT.glob("services/*/service.py"))
 """The services with a database. The pages and sign-in are not among them."""
 

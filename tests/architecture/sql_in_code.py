@@ -9,7 +9,7 @@ from sqlalchemy import TextClause, text
 
 from tests.architecture.source_code import ROOT, module_name, sources, tree_of
 
-RUN = {"row", "rows", "run", "value"}
+RUN = {"one", "row", "rows", "run", "value"}
 
 
 @dataclass(frozen=True)
@@ -22,12 +22,12 @@ class SqlText:
 
 
 def statements_run(tree: ast.AST) -> Iterator[tuple[ast.expr, ast.Call]]:
-    """The statements in ``tree`` that are passed to a ``Reading`` or ``Work`` to be run, each with its call."""
+    """The statements in ``tree`` that are passed to a ``Reader`` or ``Transaction`` to be run, each with its call."""
     for node in ast.walk(tree):
         if isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute) and node.args:
-            if node.func.attr in RUN and _is_reading(node.func.value):
+            if node.func.attr in RUN and _is_reader(node.func.value):
                 yield node.args[0], node
-            elif node.func.attr == "page" and ast.unparse(node.args[0]).endswith("reading"):
+            elif node.func.attr == "page" and ast.unparse(node.args[0]).endswith("db"):
                 yield node.args[1], node
 
 
@@ -46,8 +46,8 @@ def texts_in(*folders: str) -> Iterator[SqlText]:
                     )
 
 
-def _is_reading(receiver: ast.expr) -> bool:
-    return ast.unparse(receiver).endswith(("reading", "work"))
+def _is_reader(receiver: ast.expr) -> bool:
+    return ast.unparse(receiver).rpartition(".")[2] in ("db", "reader", "tx", "_tx")
 
 
 def _choices(statement: ast.expr) -> list[ast.expr]:

@@ -4,8 +4,8 @@ import ast
 from pathlib import Path
 
 from deploy.declared import services
-from shared.http.faults import fields_of
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
+from shared.http.validation import fields_of
 from shared.kernel.errors import Invalid
 
 IN_THE_DRAFT = "It is about the stored draft. The request has no such field."
@@ -50,7 +50,7 @@ def test_each_refusal_of_a_value_has_a_place_or_a_reason_to_have_none() -> None:
 def test_each_place_is_in_a_request_that_can_be_refused_so() -> None:
     unused = {(kind, place) for kind in KINDS.values() for place in kind.places}
     for route in (route for s in services() for router in s.routers for route in router.routes):
-        assert isinstance(route, WorkRoute)
+        assert isinstance(route, ServiceRoute)
         body = route.body_field and route.body_field.field_info.annotation
         places = [f"/{field}" for field in fields_of(body)]
         places += [f"?{field.alias}" for field in route.dependant.query_params]

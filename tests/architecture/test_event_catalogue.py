@@ -35,7 +35,7 @@ def test_all_consumers_in_the_catalogue_exist() -> None:
 
 @each_service
 def test_a_service_handles_the_events_it_consumes(service: str) -> None:
-    assert set(declared(service).all_reactions()) == heard_by(service)
+    assert set(declared(service).all_handlers()) == heard_by(service)
 
 
 @each_service

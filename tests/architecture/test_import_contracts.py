@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.architecture.source_code import FLOORS, ROOT, SERVICES
+from tests.architecture.source_code import ROOT, SERVICES, SOURCE_PACKAGES
 
 CONFIGURATION = ".importlinter"
 
@@ -20,7 +20,7 @@ VIOLATIONS = [
     ("floors", "shared.timers", "services"),
     ("independence", f"{MEMBERSHIP}.register.domain.rules", f"{NOTIFICATIONS}.notices.errors"),
     ("independence", "services.portal.home", f"{MEMBERSHIP}.settings"),
-    ("independence", "services.signin.letter", f"{NOTIFICATIONS}.settings"),
+    ("independence", "services.signin.code_emails", f"{NOTIFICATIONS}.settings"),
     ("independence", f"{CASES}.settings", "services.portal.words"),
     ("membership", f"{MEMBERSHIP}.bulletins.domain", f"{MEMBERSHIP}.officers.errors"),
     ("cases", f"{CASES}.results.domain", f"{CASES}.oversight.errors"),
@@ -29,10 +29,10 @@ VIOLATIONS = [
     ("notifications", f"{NOTIFICATIONS}.helpers", "json"),
     ("layers", f"{NOTIFICATIONS}.petitions.errors", f"{NOTIFICATIONS}.petitions.domain"),
     ("layers", f"{NOTIFICATIONS}.mail.outbound", f"{NOTIFICATIONS}.mail.store.mailbox"),
-    ("api", f"{MEMBERSHIP}.reactions", f"{MEMBERSHIP}.register.api"),
+    ("api", f"{MEMBERSHIP}.handlers", f"{MEMBERSHIP}.register.api"),
     ("api", f"{MEMBERSHIP}.corrections.usecases", f"{MEMBERSHIP}.register.api"),
     ("api", f"{CASES}.optional.clearances.store", f"{CASES}.docket.api"),
-    ("api", f"{AMENDMENTS}.drafts.usecases", f"{AMENDMENTS}.desk"),
+    ("api", f"{AMENDMENTS}.drafts.usecases", f"{AMENDMENTS}.context"),
     ("schemas", f"{CASES}.disputes.usecases", f"{CASES}.docket.schemas.bodies"),
     ("usecases", f"{MEMBERSHIP}.officers.store", f"{MEMBERSHIP}.register.usecases"),
     ("usecases", f"{CASES}.optional.clearances.store", f"{CASES}.docket.usecases.docket"),
@@ -68,8 +68,8 @@ VIOLATIONS = [
 @pytest.fixture
 def copy(tmp_path: Path) -> Path:
     """A copy of the source code and of the contracts."""
-    for floor in FLOORS:
-        shutil.copytree(ROOT / floor, tmp_path / floor, ignore=_other_than_code)
+    for package in SOURCE_PACKAGES:
+        shutil.copytree(ROOT / package, tmp_path / package, ignore=_other_than_code)
     shutil.copy(ROOT / CONFIGURATION, tmp_path)
     return tmp_path
 

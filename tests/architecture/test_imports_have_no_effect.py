@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.architecture.source_code import FLOORS, fresh_python, module_name, sources
+from tests.architecture.source_code import SOURCE_PACKAGES, fresh_python, module_name, sources
 
 IMPORTING = """
 import gc, os, sys, threading
@@ -56,7 +56,7 @@ EFFECTS = {
 
 
 def test_importing_any_module_has_no_side_effect() -> None:
-    fresh_python(IMPORTING, *(module_name(file) for file in sources(*FLOORS)))
+    fresh_python(IMPORTING, *(module_name(file) for file in sources(*SOURCE_PACKAGES)))
 
 
 @pytest.mark.parametrize("code", EFFECTS.values(), ids=EFFECTS.keys())

@@ -13,9 +13,9 @@ from pathlib import Path
 import pytest
 
 from tests.architecture.source_code import (
-    FLOORS,
     ROOT,
     SERVICES,
+    SOURCE_PACKAGES,
     imports_of,
     layer_files,
     sources,
@@ -27,13 +27,13 @@ REQUIRED_AT_ROOT = {
     "__init__",
     "__main__",
     "migrations",
-    "reactions",
+    "handlers",
     "routes",
     "service",
     "settings",
     "timers",
 }
-ALLOWED_AT_ROOT = {"desk", "optional", "sealing", "signed_notes", "templates", "workers"}
+ALLOWED_AT_ROOT = {"context", "optional", "sealing", "signed_notes", "templates", "workers"}
 LAYERS = {
     "errors",
     "domain",
@@ -54,8 +54,8 @@ FORBIDDEN = {
     "usecases": FRAMEWORKS,
     "schemas": {"asyncpg", "httpx", "sqlalchemy"},
     "api": {"asyncpg", "httpx", "sqlalchemy"},
-    "desk": {"asyncpg", "httpx", "sqlalchemy"},
-    "reactions": FRAMEWORKS,
+    "context": {"asyncpg", "httpx", "sqlalchemy"},
+    "handlers": FRAMEWORKS,
     "timers": FRAMEWORKS,
     "workers": FRAMEWORKS,
 }
@@ -169,8 +169,8 @@ PLANTED: list[tuple[Check, str, str]] = [
     (forbidden_libraries, "delivery/outbound/sender.py", "import sqlalchemy"),
     (forbidden_libraries, "optional/feed/store.py", "import fastapi"),
     (forbidden_libraries, "optional/public_log/timers.py", "import httpx"),
-    (forbidden_libraries, "desk.py", "import asyncpg"),
-    (forbidden_libraries, "reactions.py", "import sqlalchemy"),
+    (forbidden_libraries, "context.py", "import asyncpg"),
+    (forbidden_libraries, "handlers.py", "import sqlalchemy"),
     (forbidden_libraries, "workers.py", "import httpx"),
     (impure_domains, "petitions/domain.py", "import jinja2"),
     (
@@ -184,7 +184,7 @@ PLANTED: list[tuple[Check, str, str]] = [
         "petitions/errors.py",
         "from services.notifications.association import domain",
     ),
-    (commits_and_rollbacks, "petitions/store.py", "work.commit()"),
+    (commits_and_rollbacks, "petitions/store.py", "tx.commit()"),
     (misplaced_tables, "petitions/store.py", 'Table("planted", metadata, Column("id"))'),
     (misplaced_errors, "circulars/domain/reply.py", AN_ERROR),
     (untested_domains, "circulars/domain/planted.py", ""),
@@ -225,7 +225,7 @@ def test_the_folders_of_the_tests_are_subjects(tier: str, service: str) -> None:
 
 
 def test_no_file_has_a_vague_name() -> None:
-    files = [file.relative_to(ROOT) for file in sources(*FLOORS, "tests")]
+    files = [file.relative_to(ROOT) for file in sources(*SOURCE_PACKAGES, "tests")]
     vague = {
         file
         for file in files

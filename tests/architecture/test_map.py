@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.architecture.source_code import FLOORS, ROOT, SERVICES, subjects_of, tree_of
+from tests.architecture.source_code import ROOT, SERVICES, SOURCE_PACKAGES, subjects_of, tree_of
 
 CORE = ROOT / "ARCHITECTURE.md"
 PAGES = sorted(ROOT.glob("docs/architecture/*.md"))
@@ -42,7 +42,9 @@ def test_the_map_leads_through_all_ten_files_and_stays_in_the_core() -> None:
 
 @pytest.mark.parametrize("page", [CORE, *PAGES], ids=lambda page: page.name)
 def test_a_module_that_a_page_names_by_the_end_of_its_path_exists(page: Path) -> None:
-    files = [str(file) for top in (*FLOORS, "tests") for file in (ROOT / top).rglob("*.py")]
+    files = [
+        str(file) for top in (*SOURCE_PACKAGES, "tests") for file in (ROOT / top).rglob("*.py")
+    ]
     named = re.findall(r"`([\w/]+\.py)`", page.read_text(encoding="utf-8"))
     assert [name for name in named if not any(f.endswith(f"/{name}") for f in files)] == []
 

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.architecture.source_code import FLOORS, sources, tree_of
+from tests.architecture.source_code import SOURCE_PACKAGES, sources, tree_of
 
 LINES_OF_A_FILE = 650
 LINES_OF_A_FUNCTION = 60
@@ -23,7 +23,7 @@ def too_long(file: Path) -> Iterator[str]:
 
 
 def test_no_file_or_function_is_too_long() -> None:
-    assert [found for file in sources(*FLOORS, "tests") for found in too_long(file)] == []
+    assert [found for file in sources(*SOURCE_PACKAGES, "tests") for found in too_long(file)] == []
 
 
 @pytest.mark.parametrize(

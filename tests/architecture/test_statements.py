@@ -1,6 +1,6 @@
 """SQL statements are built once, not per call: as plain text, as constants, or in cached functions.
 
-The database layer prepares each statement object once, so a new object per call would be slow and use up memory.
+SQLAlchemy computes the cache key of a statement object once. Building a large expression for each call takes longer than running it.
 """
 
 import ast
@@ -81,12 +81,12 @@ def test_cached_statements_do_not_depend_on_values() -> None:
 
 
 def test_a_statement_built_per_call_is_detected() -> None:
-    source = "work.row(select(t).where(t.c.id == id)); reading.rows(found); reading.rows(_ALL)"
+    source = "tx.row(select(t).where(t.c.id == id)); db.rows(found); db.rows(_ALL)"
     found = [is_written_once(statement) for statement, _ in statements_run(ast.parse(source))]
     assert found == [False, False, True]
 
 
 def test_sql_that_is_put_together_from_values_is_detected() -> None:
-    source = 'work.row("SELECT :id", id=1); work.row(f"SELECT {ID}"); work.row("SELECT " + ID)'
+    source = 'tx.row("SELECT :id", id=1); tx.row(f"SELECT {ID}"); tx.row("SELECT " + ID)'
     found = [is_written_once(statement) for statement, _ in statements_run(ast.parse(source))]
     assert found == [True, False, False]

@@ -192,7 +192,7 @@ async def _running(servers: Servers, folder: Path) -> AsyncIterator[tuple[Urls, 
         for service in services()
         if service.name in {one.service for one in REQUESTS}
     }
-    textbook = await servers.floor()
+    textbook = await servers.new_database()
     await fill(migrated["membership"], *REGISTER)
     await fill(migrated["cases"], *matters.FILL)
     await fill(textbook, *_TEXTBOOK, tables=textbook_models.Base.metadata)

@@ -14,7 +14,7 @@ from shared.db.database import Database
 from shared.db.roster import members_at, watermark
 from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
 from shared.messaging.bus import Message, PublishResult
-from shared.messaging.handler import Reaction, Reactions
+from shared.messaging.handler import EventHandler, EventHandlers
 from shared.messaging.rabbit import RabbitBus
 from tests.bench import textbook
 from tests.bench.goal import Count, Measured, Ratio, interleaved, size
@@ -30,7 +30,9 @@ DUPLICATES = 10
 """Every tenth message is published twice."""
 PATIENCE_SECONDS = 60.0
 
-KEEP_ROSTER: Reactions = {event: [Reaction(enter_changes, at_once=True)] for event in ROSTER_EVENTS}
+KEEP_ROSTER: EventHandlers = {
+    event: [EventHandler(enter_changes, at_once=True)] for event in ROSTER_EVENTS
+}
 
 Names = dict[str, tuple[str, str]]
 
@@ -49,11 +51,11 @@ async def measure(servers: Servers) -> Measured:
         workload = Workload(OURS)
         await servers.listening_queue(LISTENER)
         await workload.publish(bus)
-        database = opened(await servers.floor())
+        database = opened(await servers.new_database())
 
         async def has_all() -> bool:
-            async with database.begin() as work:
-                return (await watermark(work)).version == len(workload.sent)
+            async with database.begin() as tx:
+                return (await watermark(tx)).version == len(workload.sent)
 
         begun = time.perf_counter()
         async with until_left(*consumer(database, bus, KEEP_ROSTER, lambda *_: None)):
@@ -67,7 +69,7 @@ async def measure(servers: Servers) -> Measured:
         workload = Workload(TEXTBOOK)
         queue = await servers.listening_queue(LISTENER)
         copies = await workload.publish(bus)
-        async with textbook.opened(await servers.floor()) as sessions:
+        async with textbook.opened(await servers.new_database()) as sessions:
             elapsed = await _consume(servers.broker, queue, sessions, copies)
             async with sessions() as session:
                 members = (await session.scalars(select(textbook.Member))).all()
@@ -114,9 +116,9 @@ class Workload:
 
 
 async def _roster(database: Database) -> Names:
-    async with database.begin() as work:
-        known = await watermark(work)
-        rows = await work.rows(members_at(known.version))
+    async with database.begin() as tx:
+        known = await watermark(tx)
+        rows = await tx.rows(members_at(known.version))
         return {row.member_id: (row.legal_name_zh, row.legal_name_en) for row in rows}
 
 

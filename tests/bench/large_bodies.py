@@ -21,9 +21,9 @@ from deploy.demo.caller import path_of
 from deploy.demo.member_list import invented_identifier
 from services.amendments.founding.domain.founding import MOST_UNITS
 from shared.http.bodies import BODY_BYTES, LARGE_BODY_BYTES
-from shared.http.faults import fields_of
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.http.strict import LONG_PROSE_LENGTH, PROSE_LENGTH
+from shared.http.validation import fields_of
 from shared.serve import keep_what_exists
 from tests.bench.goal import Count, Measured, Ratio, size
 from tests.bench.servers import Servers
@@ -179,7 +179,7 @@ async def _every_route(meter: Meter, world: World) -> None:
         for name, app in world.apps.items()
         for router in app.state.service.routers
         for route in router.routes
-        if isinstance(route, WorkRoute) and "GET" not in route.methods
+        if isinstance(route, ServiceRoute) and "GET" not in route.methods
         if route.body_rule.limit > BODY_BYTES and route.name != "import_members"
     ]
     for service, route in routes[::EVERY]:
@@ -190,7 +190,7 @@ async def _every_route(meter: Meter, world: World) -> None:
             await meter.send(world, f"{route.name}, valid", _valid(route, request), valid=True)
 
 
-def _invalid(route: WorkRoute, request: Request) -> Iterator[tuple[str, Request]]:
+def _invalid(route: ServiceRoute, request: Request) -> Iterator[tuple[str, Request]]:
     if not route.body_rule.is_json:
         yield "too large", replace(request, content=bytes(route.body_rule.limit + 1))
         return
@@ -206,7 +206,7 @@ def _invalid(route: WorkRoute, request: Request) -> Iterator[tuple[str, Request]
         yield "combining marks", replace(request, json={name: marks, "unknown": 0})
 
 
-def _valid(route: WorkRoute, request: Request) -> Request:
+def _valid(route: ServiceRoute, request: Request) -> Request:
     """``request`` with the largest file, or with each text as long as its field allows."""
     if route.name == "take_bounce":
         return replace(request, content=large.bounce(route.body_rule.limit))

@@ -72,7 +72,7 @@ async def measure(servers: Servers) -> Measured:
             _pair(servers, "one process", counts) as (publisher, listener),
             until_left(
                 relay(publisher, bus),
-                *consumer(listener, bus, effects.reactions, effects.told),
+                *consumer(listener, bus, effects.handlers, effects.told),
             ),
         ):
             figure = await course.run(lambda event: _commit(publisher, course, event))
@@ -121,12 +121,12 @@ async def _pair(
 ) -> AsyncIterator[tuple[Database, Database]]:
     """Yields the databases of a publisher and a consumer. Counts the consumer's effects at the end of the block."""
     await servers.listening_queue(LISTENER)
-    publisher, listener = opened(await servers.floor()), opened(await servers.floor())
-    async with listener.begin() as work:
-        await work.run(text(EFFECTS))
+    publisher, listener = opened(await servers.new_database()), opened(await servers.new_database())
+    async with listener.begin() as tx:
+        await tx.run(text(EFFECTS))
     yield publisher, listener
-    async with listener.begin() as work:
-        effects = await work.rows(text("SELECT aggregate_id FROM effects"))
+    async with listener.begin() as tx:
+        effects = await tx.rows(text("SELECT aggregate_id FROM effects"))
     expected = WARMING_UP + EVENTS
     counts.append(Count(f"{shape}: effects", expected, len(effects)))
     counts.append(Count(f"{shape}: events with an effect", expected, len(set(effects))))
@@ -135,8 +135,8 @@ async def _pair(
 
 
 async def _commit(publisher: Database, course: Course, id: str) -> None:
-    async with publisher.begin() as work:
-        await work.announce(a_numbered_event(id, 1))
+    async with publisher.begin() as tx:
+        await tx.publish(a_numbered_event(id, 1))
     course.begin(id)
 
 

@@ -10,7 +10,7 @@ from rich.console import Console
 from starlette.applications import Starlette
 
 from deploy.demo.member_list import invented_member_list
-from deploy.demo.story import Demo
+from deploy.demo.scenario import Demo
 from deploy.demo.systems import MembersSystems
 from deploy.trial.suite import SERVICES
 from services.portal.app import Portal

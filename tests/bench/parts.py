@@ -14,10 +14,10 @@ from shared import logs
 from shared.contracts.catalog import bindings_of
 from shared.contracts.membership import BulletinPublished
 from shared.db.database import Database
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 from shared.messaging.bus import Bus
-from shared.messaging.handler import Handler, Incoming, Reactions, each
+from shared.messaging.handler import EventDispatcher, EventHandlers, Incoming, each
 from shared.messaging.ingestor import Ingestor
 from shared.messaging.rabbit import RabbitBus
 from shared.messaging.relay import Relay
@@ -31,11 +31,11 @@ OnCommit = Callable[[int, float], None]
 """Called after each committed batch, with the number of events and the time (``time.monotonic``, in seconds)."""
 
 
-class ObservedHandler(Handler):
+class ObservedHandler(EventDispatcher):
     """The real handler, which also calls ``on_commit`` after each commit."""
 
-    def __init__(self, database: Database, reactions: Reactions, on_commit: OnCommit) -> None:
-        super().__init__(database, reactions)
+    def __init__(self, database: Database, handlers: EventHandlers, on_commit: OnCommit) -> None:
+        super().__init__(database, handlers)
         self._on_commit = on_commit
         self._uncommitted = 0
 
@@ -44,8 +44,8 @@ class ObservedHandler(Handler):
         self._report(handled)
         return handled
 
-    async def react_to(self, work: Work, events: Sequence[Incoming]) -> None:
-        await super().react_to(work, events)
+    async def dispatch(self, tx: Transaction, events: Sequence[Incoming]) -> None:
+        await super().dispatch(tx, events)
         self._uncommitted = len(events)
 
     def reset_uncommitted(self) -> None:
@@ -75,12 +75,12 @@ class ObservedIngestor(Ingestor):
 
 
 class Effects:
-    """A reaction that inserts a row per event. Calls ``ended(id, time)`` when the row is committed."""
+    """An event handler that inserts a row per event. Calls ``ended(id, time)`` when the row is committed."""
 
     def __init__(self, ended: Callable[[str, float], None]) -> None:
         self._ended = ended
         self._running: list[str] = []
-        self.reactions: Reactions = {BulletinPublished: [each(self._react)]}
+        self.handlers: EventHandlers = {BulletinPublished: [each(self._handle)]}
 
     def told(self, _count: int, instant: float) -> None:
         """Report the rows of a committed batch."""
@@ -88,8 +88,8 @@ class Effects:
             self._ended(aggregate_id, instant)
         self._running.clear()
 
-    async def _react(self, work: Work, event: BulletinPublished) -> None:
-        await work.run(_EFFECT, id=event.bulletin_id)
+    async def _handle(self, tx: Transaction, event: BulletinPublished) -> None:
+        await tx.run(_EFFECT, id=event.bulletin_id)
         self._running.append(event.bulletin_id)
 
 
@@ -106,10 +106,10 @@ async def until_left(*parts: Coroutine[Any, Any, None]) -> AsyncIterator[None]:
 
 
 def consumer(
-    database: Database, bus: Bus, reactions: Reactions, on_commit: OnCommit
+    database: Database, bus: Bus, handlers: EventHandlers, on_commit: OnCommit
 ) -> Sequence[Coroutine[Any, Any, None]]:
     """The coroutines of the consumer."""
-    handler = ObservedHandler(database, reactions, on_commit)
+    handler = ObservedHandler(database, handlers, on_commit)
     ingestor = ObservedIngestor(database, handler)
     return handler.run(), bus.consume(LISTENER, bindings_of(LISTENER), ingestor)
 
@@ -125,7 +125,7 @@ async def _run(part: str, url: str, broker: str) -> None:
         listening = database.wakeups.listen({Topic.OUTGOING_EVENTS})
         await asyncio.gather(listening, relay(database, bus))
     effects = Effects(lambda event, instant: print(event, instant, flush=True))
-    await asyncio.gather(*consumer(database, bus, effects.reactions, effects.told))
+    await asyncio.gather(*consumer(database, bus, effects.handlers, effects.told))
 
 
 if __name__ == "__main__":

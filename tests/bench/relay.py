@@ -36,17 +36,17 @@ async def measure(servers: Servers) -> Measured:
         counts.append(Count(f"{whose}: events in the queue", expected, len(set(ids))))
 
     async with AsyncExitStack() as stack:
-        database = opened(await servers.floor())
+        database = opened(await servers.new_database())
         stack.push_async_callback(database.close)
         bus = RabbitBus(servers.broker)
         stack.push_async_callback(bus.close)
-        sessions = await stack.enter_async_context(textbook.opened(await servers.floor()))
+        sessions = await stack.enter_async_context(textbook.opened(await servers.new_database()))
         connection = await stack.enter_async_context(await aio_pika.connect(servers.broker))
         exchange = await (await connection.channel()).get_exchange(EVENTS_EXCHANGE)
         relay = Relay(database, bus, has_consumer=lambda _type: True)
 
         async def ours() -> float:
-            await _announce(database, OURS)
+            await _publish(database, OURS)
             await bus.ready()
             begun = time.perf_counter()
             while await relay.publish_waiting():
@@ -75,11 +75,11 @@ async def measure(servers: Servers) -> Measured:
     return Measured([ratio], counts)
 
 
-async def _announce(database: Database, count: int) -> None:
+async def _publish(database: Database, count: int) -> None:
     events = list(_events(count))
     for start in range(0, count, ANNOUNCED_AT_ONCE):
-        async with database.begin() as work:
-            await work.announce(*events[start : start + ANNOUNCED_AT_ONCE])
+        async with database.begin() as tx:
+            await tx.publish(*events[start : start + ANNOUNCED_AT_ONCE])
 
 
 async def _fill_outbox(sessions: textbook.Sessions, count: int) -> None:

@@ -42,13 +42,13 @@ async def notifications_service(servers: Servers) -> Service:
 
 async def fill_roster(database: Database, members: int) -> str:
     """Fill the roster with ``members`` members. Returns the id of the one that ``REPRESENTATIVE`` may act for."""
-    async with database.begin() as work:
-        register = MadeUpRegister(work.now)
+    async with database.begin() as tx:
+        register = MadeUpRegister(tx.now)
         member = register.accede(MEMBER, "access_service")
         register.appoint(member, Subject(ISSUER, REPRESENTATIVE), Scope.CIRCULARS)
-        await enter_changes(work, register.changes)
+        await enter_changes(tx, register.changes)
         first = register.version + 1
         for statement in _OTHERS:
-            await work.run(text(statement), first=first, last=first + members - 2)
-        await work.run(text("ANALYZE"))
+            await tx.run(text(statement), first=first, last=first + members - 2)
+        await tx.run(text("ANALYZE"))
     return member

@@ -15,7 +15,7 @@ from deploy.postgres.server import EmbeddedPostgres
 from shared.contracts.catalog import bindings_of
 from shared.db.database import Database
 from shared.db.migrations import upgrade
-from shared.db.transaction import Reading
+from shared.db.transaction import Reader
 from shared.messaging.rabbit import EVENTS_EXCHANGE, queue_name
 from tests.bench.goal import Variant
 from tests.support.broker import RabbitNode
@@ -41,9 +41,9 @@ class Servers:
         self.postgres = postgres
         self.broker = broker
 
-    async def floor(self) -> str:
+    async def new_database(self) -> str:
         """The URL of a new database with the tables that all services share."""
-        return await asyncio.to_thread(self.postgres.floor)
+        return await asyncio.to_thread(self.postgres.new_database)
 
     async def migrated(self, service: str, migrations: Path) -> str:
         """The URL of a new, migrated database of ``service``."""
@@ -88,16 +88,16 @@ def opened(url: str) -> Database:
 
 
 def reading_time(
-    database: Database, read: Callable[[Reading], Awaitable[object]], times: int
+    database: Database, read: Callable[[Reader], Awaitable[object]], times: int
 ) -> Variant:
     """Measures how long ``read`` takes: the median of that many times, in milliseconds."""
 
     async def taken() -> float:
         took = []
-        async with database.read() as reading:
+        async with database.read() as db:
             for _ in range(times):
                 started = time.perf_counter()
-                await read(reading)
+                await read(db)
                 took.append((time.perf_counter() - started) * 1000)
         return median(took)
 

@@ -109,13 +109,13 @@ class Crowd:
 
 async def _found(database: Database, leaves: Sequence[str]) -> list[Count]:
     """Check that every vote with a receipt counts, and that the hash chain is complete."""
-    async with database.begin() as work:
-        standing = await work.value(
+    async with database.begin() as tx:
+        standing = await tx.value(
             text("SELECT count(*) FROM votes WHERE counts AND leaf = ANY (:leaves)"),
             leaves=[bytes.fromhex(leaf) for leaf in leaves],
         )
-        length = await work.value(text("SELECT sequence FROM vote_chains"))
-        entered = await work.value(text("SELECT count(*) FROM votes"))
+        length = await tx.value(text("SELECT sequence FROM vote_chains"))
+        entered = await tx.value(text("SELECT count(*) FROM votes"))
     return [
         Count("votes acknowledged over HTTP that count", len(leaves), standing),
         Count("votes in the chain", length or 0, entered),

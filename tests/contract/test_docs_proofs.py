@@ -6,7 +6,7 @@ import httpx
 import pytest
 from markupsafe import Markup
 
-from tests.architecture.source_code import FLOORS, ROOT, imports_of, sources
+from tests.architecture.source_code import ROOT, SOURCE_PACKAGES, imports_of, sources
 
 FOLDER = "tests/e2e/analyst"
 
@@ -26,5 +26,5 @@ async def test_a_program_follows_the_eight_steps_word_by_word(
 
 def test_the_programs_import_nothing_of_the_suite() -> None:
     modules = {module for file in sources(FOLDER) for module, _ in imports_of(file)}
-    ours = {module for module in modules if module.partition(".")[0] in (*FLOORS, "tests")}
+    ours = {module for module in modules if module.partition(".")[0] in (*SOURCE_PACKAGES, "tests")}
     assert ours == {"tests.e2e.analyst.notation"}

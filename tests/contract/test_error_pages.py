@@ -14,12 +14,12 @@ from shared.http.problems import problem
 from shared.kernel.errors import Refusal
 from shared.messaging.memory import MemoryBus
 from shared.service import create_app
-from tests.architecture.source_code import FLOORS, module_name, sources, tree_of
+from tests.architecture.source_code import SOURCE_PACKAGES, module_name, sources, tree_of
 
 
 def errors_in_source() -> Iterator[type[Refusal]]:
     """Reads the source files, so that the test does not depend on how a service finds its errors."""
-    for file in sources(*FLOORS):
+    for file in sources(*SOURCE_PACKAGES):
         for node in tree_of(file).body:
             if isinstance(node, ast.ClassDef) and node.bases:
                 defined = getattr(import_module(module_name(file)), node.name)

@@ -138,14 +138,14 @@ def test_a_response_in_json_has_no_other_type(document: Schema) -> None:
 
 
 def test_examples_fit_their_schemas(documents: Documents, document: Schema) -> None:
-    faults = [
-        f"{name}: {fault.json_path}: {fault.message}"
+    errors = [
+        f"{name}: {error.json_path}: {error.message}"
         for one in (document, *documents.values())
         for name, schema in one["components"]["schemas"].items()
         for example in schema.get("examples", ())
-        for fault in Draft202012Validator(one).evolve(schema=schema).iter_errors(example)
+        for error in Draft202012Validator(one).evolve(schema=schema).iter_errors(example)
     ]
-    assert faults == []
+    assert errors == []
 
 
 def test_a_read_lists_only_conflicts_that_it_can_have(document: Schema) -> None:

@@ -11,7 +11,7 @@ from sqlalchemy import text
 from deploy.demo.caller import Caller
 from deploy.demo.member_list import invented_member_list
 from deploy.demo.published import published
-from deploy.demo.story import Demo
+from deploy.demo.scenario import Demo
 from deploy.demo.systems import MembersSystems
 from shared.db.wakeups import NOTIFY, Topic
 from shared.kernel.actor import Role
@@ -55,11 +55,9 @@ async def vote(suite: SeparateSuite, unit: str, path: str) -> httpx.Response:
 async def let_time_pass(suite: SeparateSuite, days: int) -> None:
     """Advance the clock in all databases. The running services do what falls due."""
     for database in suite.databases.values():
-        async with database.begin() as work:
-            await work.run(
-                text(f"UPDATE test_clock SET advance = advance + interval '{days} days'")
-            )
-            await work.run(NOTIFY, topics=[Topic.TIMERS], sender="")
+        async with database.begin() as tx:
+            await tx.run(text(f"UPDATE test_clock SET advance = advance + interval '{days} days'"))
+            await tx.run(NOTIFY, topics=[Topic.TIMERS], sender="")
 
 
 @pytest.mark.rabbit
@@ -97,5 +95,5 @@ async def test_a_ballot_is_decided_while_membership_or_the_broker_is_down(
         await eventually(is_decided, within=60)
         record = (await suite.http.get(f"{path}/record")).json()
         seal = (await secretary.get(path))["seal"]
-        assert recounted(record, receipts=receipts, seal=seal).faults == []
+        assert recounted(record, receipts=receipts, seal=seal).errors == []
         assert len(record["votes"]) == AGREEING

@@ -2,8 +2,8 @@
 
 import pytest
 
-from services.notifications.mail.usecases.letters import HOME, write_at_once
-from shared.db.transaction import Work
+from services.notifications.mail.usecases.emails import HOME, write_at_once
+from shared.db.transaction import Transaction
 from tests.support.deleting import Office
 from tests.support.eventually import eventually
 from tests.support.mailbox import mailbox
@@ -29,9 +29,9 @@ async def test_days_pass_without_a_stop_for_each_retry(
             assert mails.attempts - before < 10
 
 
-async def write(work: Work) -> None:
-    await write_at_once(work, "letter", "a@unit.example", [("标题", "正文")], HOME)
+async def write(tx: Transaction) -> None:
+    await write_at_once(tx, "letter", "a@unit.example", [("标题", "正文")], HOME)
 
 
-async def has_failed(work: Work) -> bool:
-    return bool(await work.value("SELECT count(*) FROM letters WHERE refusal IS NOT NULL"))
+async def has_failed(tx: Transaction) -> bool:
+    return bool(await tx.value("SELECT count(*) FROM letters WHERE refusal IS NOT NULL"))

@@ -12,7 +12,7 @@ import pytest
 from rich.console import Console
 
 from deploy.demo.member_list import invented_member_list
-from deploy.demo.story import Demo
+from deploy.demo.scenario import Demo
 from deploy.demo.systems import MembersSystems
 from tests.support.broker import RabbitNode
 from tests.support.eventually import eventually
@@ -65,12 +65,12 @@ async def test_the_demonstration_succeeds_and_loses_no_data(
             member_list=invented_member_list(MEMBERS),
         )
         await demo.play()
-    story = output.getvalue()
-    assert f"{MEMBERS} existing members" in story
-    assert "waiting for: mandate" in story
-    assert f"exactly once: {MEMBERS} and" in story
-    assert "one failed at first (status 500) and was sent again" in story
-    assert "Every webhook was delivered" in story
+    scenario = output.getvalue()
+    assert f"{MEMBERS} existing members" in scenario
+    assert "waiting for: mandate" in scenario
+    assert f"exactly once: {MEMBERS} and" in scenario
+    assert "one failed at first (status 500) and was sent again" in scenario
+    assert "Every webhook was delivered" in scenario
     rows = rows_on(postgres)
 
     async def is_whole() -> bool:

@@ -17,7 +17,7 @@ from deploy.oversight import open_report, read_key, seal_answer
 from deploy.postgres.server import EmbeddedPostgres
 from deploy.trial.suite import AUTHORITY_KEY, SERVICES, prepare, serving
 from shared.kernel.actor import Role
-from tests.support.association import Story, association, story_of
+from tests.support.association import Scenario, association, scenario_of
 from tests.support.broker import RabbitNode
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
@@ -40,7 +40,7 @@ def data(tmp_path: Path) -> Iterator[Path]:
 
 
 @asynccontextmanager
-async def trial(data: Path) -> AsyncIterator[Story]:
+async def trial(data: Path) -> AsyncIterator[Scenario]:
     """Run the suite as ``gongyue up`` does, with two members."""
     with EmbeddedPostgres(data / "postgres", durable=False) as postgres:
         suite = await asyncio.to_thread(prepare, postgres, port=0, keys=data / "keys")
@@ -90,7 +90,7 @@ async def endpoint(unit: Caller, receiver: Receiver) -> dict[str, Any]:
     return made
 
 
-async def check_webhook(deployed: Story, receiver: Receiver, secret: str) -> None:
+async def check_webhook(deployed: Scenario, receiver: Receiver, secret: str) -> None:
     """Issue a circular, and wait for the webhook with the signature of the old secret."""
     key = base64.b64decode(secret.removeprefix("whsec_"))
     seen = len(receiver.received)
@@ -128,7 +128,7 @@ async def test_an_association_moves_from_a_trial_to_a_deployment(
         await gongyue("restore", str(file), settings=settings | databases)
         async with separate(postgres, rabbit, restored=settings) as suite:
             assert suite.issuer.issuer == ISSUER != settings["GONGYUE_FORMER_ISSUER"]
-            deployed = story_of(suite, members.units)
+            deployed = scenario_of(suite, members.units)
             represented = (await deployed.unit(0).get("/v1/mandates"))["items"]
             assert [mandate["member_id"] for mandate in represented] == [members.units[0]]
             await check_webhook(deployed, receiver, secret)

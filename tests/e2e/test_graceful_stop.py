@@ -10,7 +10,7 @@ from sqlalchemy import text
 
 from deploy.demo.caller import Caller
 from deploy.demo.member_list import invented_member_list
-from deploy.demo.story import Demo
+from deploy.demo.scenario import Demo
 from deploy.demo.systems import MembersSystems
 from shared.db.database import Database
 from tests.support.broker import RabbitNode
@@ -41,8 +41,8 @@ async def test_running_requests_are_completed_when_a_service_stops(
         await demo.import_members()
         page = (await suite.http.get("/v1/members")).json()
         database = suite.databases["membership"]
-        async with database.begin() as work:
-            await work.rows(text("SELECT FROM register_head FOR UPDATE"))
+        async with database.begin() as tx:
+            await tx.rows(text("SELECT FROM register_head FOR UPDATE"))
             acts = [
                 asyncio.create_task(
                     Caller(suite.http, suite.issuer.token(sub=f"dev:{id}"), id).post(

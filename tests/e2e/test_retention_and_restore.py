@@ -18,7 +18,7 @@ from tests.e2e.scenarios.deadlines.test_agenda_of_register_and_circulars import 
 from tests.e2e.scenarios.membership.test_personal_data import ACCOUNT as KEPT_OF_AN_ACCOUNT
 from tests.e2e.scenarios.portal.test_house_rules_and_trial_pages import change_rule
 from tests.e2e.test_from_trial_to_deployment import gongyue
-from tests.support.association import Story, association, story_of, with_convention
+from tests.support.association import Scenario, association, scenario_of, with_convention
 from tests.support.documented import document_of
 from tests.support.endpoints import release_waiting_mail
 from tests.support.eventually import eventually
@@ -59,9 +59,9 @@ def urls_of(postgres: TestPostgres) -> dict[str, str]:
     return {name: postgres.server.url(name, name) for name in SERVICES}
 
 
-async def enter_lin(story: Story, postgres: TestPostgres, mails: Mailbox) -> tuple[str, str]:
+async def enter_lin(scenario: Scenario, postgres: TestPostgres, mails: Mailbox) -> tuple[str, str]:
     """Lin applies for one unit, and is the contact and a representative of another. Returns the paths of application and mandate."""
-    unit, member, lin = story.unit(0), f"/v1/members/{story.units[0]}", story.as_(ACCOUNT)
+    unit, member, lin = scenario.unit(0), f"/v1/members/{scenario.units[0]}", scenario.as_(ACCOUNT)
     body = {**completed("another"), "identifier": IDENTIFIERS[0]}
     body["particulars"]["contact_email"] = APPLIED_WITH
     application = path_of(await lin.post("/v1/applications", body, expect=201))
@@ -73,22 +73,26 @@ async def enter_lin(story: Story, postgres: TestPostgres, mails: Mailbox) -> tup
     mandate = await unit.post(f"{member}/representatives", a_mandate(ACCOUNT, name=NAME), 201)
     invitation = {"kind": "entrusted", "name": INVITED, "scopes": ["vote"]}
     await unit.post(f"{member}/invitations", invitation, 201)
-    await set_contact(story, ADDRESS, PHONE)
-    await write_to_all(story, postgres, mails, ADDRESS)
+    await set_contact(scenario, ADDRESS, PHONE)
+    await write_to_all(scenario, postgres, mails, ADDRESS)
     return application, path_of(mandate)
 
 
-async def set_contact(story: Story, address: str, phone: str) -> None:
+async def set_contact(scenario: Scenario, address: str, phone: str) -> None:
     body = {"contact_email": address, "contact_phone": phone}
-    await story.unit(0).ask("PATCH", f"/v1/members/{story.units[0]}", body, headers=ANY, expect=200)
-    await story.days(1)
+    await scenario.unit(0).ask(
+        "PATCH", f"/v1/members/{scenario.units[0]}", body, headers=ANY, expect=200
+    )
+    await scenario.days(1)
 
 
-async def write_to_all(story: Story, postgres: TestPostgres, mails: Mailbox, address: str) -> None:
-    secretary, before = story.holder(Role.SECRETARY), len(mails.to(address))
+async def write_to_all(
+    scenario: Scenario, postgres: TestPostgres, mails: Mailbox, address: str
+) -> None:
+    secretary, before = scenario.holder(Role.SECRETARY), len(mails.to(address))
     draft = await secretary.post("/v1/circulars", a_circular(), expect=201)
     await secretary.post(f"{path_of(draft)}/issue", headers=ANY)
-    await story.days(1)
+    await scenario.days(1)
 
     async def has_arrived() -> bool:
         await release_waiting_mail(postgres)
@@ -97,46 +101,48 @@ async def write_to_all(story: Story, postgres: TestPostgres, mails: Mailbox, add
     await eventually(has_arrived)
 
 
-async def set_term(suite: Suite, story: Story, key: str, months: int = 2, days: int = 0) -> None:
+async def set_term(
+    suite: Suite, scenario: Scenario, key: str, months: int = 2, days: int = 0
+) -> None:
     sent = await change_rule(Reader(suite, "s", Role.SECRETARY), key, months=months, days=days)
     act = sent.headers["location"].rpartition("/")[2]
     question = await Reader(suite, "r", Role.REGISTRAR).text(f"/amendments-pending-acts/{act}")
     assert "for good" in question
     assert "and still kept: " in question
-    await story.holder(Role.REGISTRAR).post(f"/v1/amendments-pending-acts/{act}/agreement")
-    await story.days(1)
+    await scenario.holder(Role.REGISTRAR).post(f"/v1/amendments-pending-acts/{act}/agreement")
+    await scenario.days(1)
 
 
-async def leave_and_ask(story: Story, mandate: str) -> set[tuple[str, str | None]]:
+async def leave_and_ask(scenario: Scenario, mandate: str) -> set[tuple[str, str | None]]:
     """Zhou leaves and asks for a deletion. Returns the places in the answer, and why they are kept."""
-    await story.unit(0).post(f"{mandate}/removal")
-    request = path_of(await story.as_(ASKS).post("/v1/deletion-requests", {}, 201))
-    waits = await story.holder(Role.REGISTRAR).post(f"{request}/deletion", expect=202)
-    await story.as_("second", Role.REGISTRAR).agree(waits)
-    answer = await story.as_(ASKS).get(request)
+    await scenario.unit(0).post(f"{mandate}/removal")
+    request = path_of(await scenario.as_(ASKS).post("/v1/deletion-requests", {}, 201))
+    waits = await scenario.holder(Role.REGISTRAR).post(f"{request}/deletion", expect=202)
+    await scenario.as_("second", Role.REGISTRAR).agree(waits)
+    answer = await scenario.as_(ASKS).get(request)
     return {(one["place"], one["kept_because"]) for one in answer["places"]}
 
 
-async def let_terms_end(suite: Suite, story: Story, postgres: TestPostgres) -> None:
-    await story.days(100)
+async def let_terms_end(suite: Suite, scenario: Scenario, postgres: TestPostgres) -> None:
+    await scenario.days(100)
     assert await found_in(postgres) == PERSONAL - {ASKS_NAME}, "no term is set"
     form = await Reader(suite, "s", Role.SECRETARY).text("/rulebook?rule=keeping.applications")
     assert "and still kept: 1" in form
-    await set_term(suite, story, "keeping.applications")
-    await set_term(suite, story, "keeping.contacts", months=0, days=1)
-    await story.days(7)
+    await set_term(suite, scenario, "keeping.applications")
+    await set_term(suite, scenario, "keeping.contacts", months=0, days=1)
+    await scenario.days(7)
     assert await found_in(postgres) == PERSONAL - {ASKS_NAME}, "a new term waits ten days"
-    await set_term(suite, story, "keeping.contacts", months=12)
-    await story.days(3)
-    told = await heard(story.unit(1), "amendments.rules.changed", 3)
+    await set_term(suite, scenario, "keeping.contacts", months=12)
+    await scenario.days(3)
+    told = await heard(scenario.unit(1), "amendments.rules.changed", 3)
     assert any("“not set” becomes “2 months" in one for one in told)
     assert await found_in(postgres) == {NAME, INVITED, ADDRESS, PHONE}
     assert "under this rule today: 0" in await Reader(suite, "s", Role.SECRETARY).text(
         "/rulebook?rule=keeping.applications"
     )
-    await set_term(suite, story, "keeping.representatives")
-    await set_term(suite, story, "keeping.contacts")
-    await story.days(10)
+    await set_term(suite, scenario, "keeping.representatives")
+    await set_term(suite, scenario, "keeping.contacts")
+    await scenario.days(10)
     assert await found_in(postgres) == set()
 
 
@@ -151,19 +157,19 @@ async def test_what_was_deleted_does_not_come_back_with_an_older_backup(
         monkeypatch.setenv("NOTIFICATIONS_MAIL_FROM", "office@association.cn")
         async with running(postgres, tmp_path / "keys") as (suite, made):
             await with_convention(suite)
-            async with association(suite, 2) as story:
-                mandates = f"/v1/members/{story.units[0]}/representatives"
-                zhou = await story.unit(0).post(mandates, a_mandate(ASKS, name=ASKS_NAME), 201)
-                application, mandate = await enter_lin(story, postgres, mails)
+            async with association(suite, 2) as scenario:
+                mandates = f"/v1/members/{scenario.units[0]}/representatives"
+                zhou = await scenario.unit(0).post(mandates, a_mandate(ASKS, name=ASKS_NAME), 201)
+                application, mandate = await enter_lin(scenario, postgres, mails)
                 await archive.backup(tmp_path / "older.zip", made.services)
                 assert await found_in(postgres) == PERSONAL
-                answer = await leave_and_ask(story, path_of(zhou))
+                answer = await leave_and_ask(scenario, path_of(zhou))
                 assert {("mandate", None), ("account", "record"), ("backup", "recovery")} <= answer
-                await story.as_(ACCOUNT).post(f"{application}/retraction")
-                await story.unit(0).post(f"{mandate}/removal")
-                await set_contact(story, "office@unit.example", "01012345678")
-                await let_terms_end(suite, story, postgres)
-                await write_to_all(story, postgres, mails, "office@unit.example")
+                await scenario.as_(ACCOUNT).post(f"{application}/retraction")
+                await scenario.unit(0).post(f"{mandate}/removal")
+                await set_contact(scenario, "office@unit.example", "01012345678")
+                await let_terms_end(suite, scenario, postgres)
+                await write_to_all(scenario, postgres, mails, "office@unit.example")
                 await gongyue("backup", str(tmp_path / "newer.zip"), settings=urls)
         listed = (tmp_path / LIST).read_text()
         assert not [value for value in (*PERSONAL, ACCOUNT, ASKS) if value in listed]
@@ -171,10 +177,10 @@ async def test_what_was_deleted_does_not_come_back_with_an_older_backup(
         await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
         await gongyue("restore", str(tmp_path / "older.zip"), "--other-keys", settings=urls)
         async with running(postgres, tmp_path / "keys") as (suite, _):
-            story = story_of(suite, story.units)
-            await story.days(1)
+            scenario = scenario_of(suite, scenario.units)
+            await scenario.days(1)
             assert await found_in(postgres) == set()
             assert await traces(urls_of(postgres), ACCOUNT, ASKS) <= KEPT_OF_AN_ACCOUNT
-            assert (await story.holder(Role.REGISTRAR).get(application))["status"] == "retracted"
-            await set_contact(story, "again@unit.example", "01012345678")
-            await write_to_all(story, postgres, mails, "again@unit.example")
+            assert (await scenario.holder(Role.REGISTRAR).get(application))["status"] == "retracted"
+            await set_contact(scenario, "again@unit.example", "01012345678")
+            await write_to_all(scenario, postgres, mails, "again@unit.example")

@@ -17,7 +17,7 @@ from services.signin.by_mail import create_provider
 from shared.kernel.actor import Role
 from tests.e2e.test_officer_changes import LATEST, Office
 from tests.integration.signin.test_sign_in_by_mail import mail
-from tests.support.association import Story, association, with_convention
+from tests.support.association import Scenario, association, with_convention
 from tests.support.eventually import eventually
 from tests.support.mailbox import mailbox
 from tests.support.other_page import CHALLENGE
@@ -48,9 +48,9 @@ async def office(
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def story(office: Office) -> AsyncIterator[Story]:
-    async with association(office.suite) as story:
-        yield story
+async def scenario(office: Office) -> AsyncIterator[Scenario]:
+    async with association(office.suite) as scenario:
+        yield scenario
 
 
 async def page_about(office: Office, address: str) -> str:
@@ -68,40 +68,42 @@ async def takes_over(reader: Reader, page: str, matter: dict[str, Any], **fields
 
 
 async def all_are_told(
-    office: Office, story: Story, matter: dict[str, Any], unit: int, former: str
+    office: Office, scenario: Scenario, matter: dict[str, Any], unit: int, former: str
 ) -> None:
     """The unit reads who took over from whom and why, and the former officer gets an e-mail."""
-    party = Reader.of_unit(office.suite, story.units[unit])
-    entry = (await story.docket(party.api, matter))[-1]
-    said = entry["details"]
-    assert (said["taken_over_from"]["sub"], said["taken_over_by"]["sub"]) == (former, "stand-in")
+    party = Reader.of_unit(office.suite, scenario.units[unit])
+    entry = (await scenario.docket(party.api, matter))[-1]
+    text = entry["details"]
+    assert (text["taken_over_from"]["sub"], text["taken_over_by"]["sub"]) == (former, "stand-in")
     assert "接手的原因休假" in (await party.text(page_of(matter), "zh")).replace(" ", "")
 
     async def has_notice() -> bool:
-        notices = await story.inbox(unit, "cases.matter")
+        notices = await scenario.inbox(unit, "cases.matter")
         return any(notice["issued_at"] >= entry["entered_at"] for notice in notices)
 
     await eventually(has_notice)
-    await story.days(10)  # beyond any days off
+    await scenario.days(10)  # beyond any days off
     await office.hears(former, "has taken over one of your matters", matter["id"])
 
 
 async def test_a_colleague_takes_over_a_case_with_its_last_days(
-    office: Office, story: Story
+    office: Office, scenario: Scenario
 ) -> None:
-    ill, case = office.as_(HE, Role.CASE_OFFICER), await story.case(0)
+    ill, case = office.as_(HE, Role.CASE_OFFICER), await scenario.case(0)
     investigator = {"capacity": "investigator", **NO_CONFLICT}
     await ill.act(case, "assignment", investigator)
-    before = await story.do(ill, case, "service", text="请陈述意见。")
+    before = await scenario.do(ill, case, "service", text="请陈述意见。")
     page = await page_about(office, HE)
     recused = Reader(office.suite, "recused", Role.CASE_OFFICER)
-    await recused.api.post("/v1/recusals", {"unit": story.units[0], "reason": "亲属"}, expect=201)
+    await recused.api.post(
+        "/v1/recusals", {"unit": scenario.units[0], "reason": "亲属"}, expect=201
+    )
     for blind in (recused, Reader(office.suite, LI, Role.SECRETARY)):
         assert case["id"] not in await blind.html(page)
-    await story.do(recused.api, case, "assignment", expect=404, **investigator)
+    await scenario.do(recused.api, case, "assignment", expect=404, **investigator)
 
     colleague = Reader(office.suite, "stand-in", Role.CASE_OFFICER)
-    slip = {"unit": story.units[0], "reason": "同学"}
+    slip = {"unit": scenario.units[0], "reason": "同学"}
     declared = await colleague.api.post("/v1/recusals", slip, expect=201)
     secret = {"reason": "wrong-unit"}
     await colleague.api.ask("POST", f"/v1/recusals/{declared['id']}/withdrawal", secret, expect=204)
@@ -109,26 +111,26 @@ async def test_a_colleague_takes_over_a_case_with_its_last_days(
     await takes_over(colleague, page, case, capacity="investigator")
     assert (await ill.get(path_of(case)))["deadlines"] == before["deadlines"]
     assert case["id"] not in await colleague.html(page)
-    assert "wrong-unit" in str(await story.docket(ill, case))
-    assert "wrong-unit" not in str(await story.docket(story.unit(0), case))
-    await all_are_told(office, story, case, 0, HE)
+    assert "wrong-unit" in str(await scenario.docket(ill, case))
+    assert "wrong-unit" not in str(await scenario.docket(scenario.unit(0), case))
+    await all_are_told(office, scenario, case, 0, HE)
 
     await ill.act(case, "assignment", investigator)
-    await story.do(story.unit(0), case, "response", text="答复。", complete=True)
+    await scenario.do(scenario.unit(0), case, "response", text="答复。", complete=True)
     found = {"allegation": 1, "reasons": "无", "breach": False, "adverse": False, "verified": True}
-    await story.do(ill, case, "findings", text="认定。", findings=[found], intended=None)
-    await story.take(2, case, "decider")
-    decider = Reader(office.suite, f"officer-2-{story.units[0]}", Role.CASE_OFFICER)
+    await scenario.do(ill, case, "findings", text="认定。", findings=[found], intended=None)
+    await scenario.take(2, case, "decider")
+    decider = Reader(office.suite, f"officer-2-{scenario.units[0]}", Role.CASE_OFFICER)
     shown = await decider.html(page)
     assert (case["id"] in shown, BUTTON in shown) == (True, False)
 
 
 async def test_mediators_see_the_parties_only_while_a_stand_in_is_sought(
-    office: Office, story: Story
+    office: Office, scenario: Scenario
 ) -> None:
-    ill, dispute = office.as_(MA, Role.MEDIATOR), await story.dispute(1, 2)
+    ill, dispute = office.as_(MA, Role.MEDIATOR), await scenario.dispute(1, 2)
     for party in (1, 2):
-        await story.do(story.unit(party), dispute, "mediation-consent")
+        await scenario.do(scenario.unit(party), dispute, "mediation-consent")
     before = await ill.act(dispute, "assignment", NO_CONFLICT)
     page = await page_about(office, MA)
     search = f"workloads/{page.rpartition('/')[2]}/stand-in-search"
@@ -141,24 +143,24 @@ async def test_mediators_see_the_parties_only_while_a_stand_in_is_sought(
 
     await secretary.done(page, f"POST {search}")
     await ill.act(dispute, "assignment", NO_CONFLICT)  # she needs none
-    await story.do(colleague.api, dispute, "assignment", expect=404, **NO_CONFLICT)
+    await scenario.do(colleague.api, dispute, "assignment", expect=404, **NO_CONFLICT)
     for _ in range(2):
         await secretary.done(page, f"POST {search}")
     assert dispute["id"] not in await secretary.html(page)
-    assert [one["action"] for one in await story.docket(colleague.api, dispute)] == ["mediation"]
+    assert [one["action"] for one in await scenario.docket(colleague.api, dispute)] == ["mediation"]
     await takes_over(colleague, page, dispute)
     assert (await colleague.api.get(path_of(dispute)))["deadlines"] == before["deadlines"]
-    await story.do(ill, dispute, "session", expect=403, text="会谈。")
-    await all_are_told(office, story, dispute, 2, MA)
+    await scenario.do(ill, dispute, "session", expect=403, text="会谈。")
+    await all_are_told(office, scenario, dispute, 2, MA)
 
-    await story.do(story.unit(1), dispute, "challenge")
-    await story.do(colleague.api, dispute, "assignment", expect=403, **NO_CONFLICT)
+    await scenario.do(scenario.unit(1), dispute, "challenge")
+    await scenario.do(colleague.api, dispute, "assignment", expect=403, **NO_CONFLICT)
     await ill.act(dispute, "assignment", NO_CONFLICT)  # she is back
     await secretary.done(page, f"POST {search}")
-    await story.do(story.unit(2), dispute, "challenge")
+    await scenario.do(scenario.unit(2), dispute, "challenge")
 
 
-class Door:
+class AdmissionControl:
     """The page to sign in. ``http``: a client for the provider."""
 
     def __init__(self, office: Office, http: httpx.AsyncClient) -> None:
@@ -199,7 +201,7 @@ async def test_everybody_learns_that_the_mailbox_refuses_and_officers_what_to_do
         httpx.AsyncClient(transport=httpx.ASGITransport(provider)) as to_container,
         httpx.AsyncClient(trust_env=False) as to_suite,
     ):
-        apart, within = Door(office, to_container), Door(office, to_suite)
+        apart, within = AdmissionControl(office, to_container), AdmissionControl(office, to_suite)
         refusals["daily@unit.example"] = "550 <daily@unit.example> User not found"
         assert "Check the address" in await apart.answer_to("daily@unit.example")
         assert (await apart.warns(), "mailbox" in await officer.text("/")) == (False, False)

@@ -138,9 +138,11 @@ async def test_in_a_trial_a_member_signs_in_renews_votes_and_signs_out(
 ) -> None:
     async with allowed_portal(monkeypatch) as portal, embedded(postgres) as portal.suite:
         await with_convention(portal.suite)
-        async with association(portal.suite, 3) as story, chromium() as browser:
-            ballot = await story.holder(Role.SECRETARY).post("/v1/proposals", PROPOSAL, expect=201)
-            await story.days(NOTICE_DAYS)
+        async with association(portal.suite, 3) as scenario, chromium() as browser:
+            ballot = await scenario.holder(Role.SECRETARY).post(
+                "/v1/proposals", PROPOSAL, expect=201
+            )
+            await scenario.days(NOTICE_DAYS)
             tab = await browser.new_page()
             await begin(tab, portal)
             await tab.get_by_role("link", name="member A").click()
@@ -148,7 +150,7 @@ async def test_in_a_trial_a_member_signs_in_renews_votes_and_signs_out(
             await tab.click("#vote")
             await shows(tab, "voted for")
             unit = (await kept(tab))["profile"]["sub"].removeprefix("dev:")
-            voter = story.unit(story.units.index(unit))
+            voter = scenario.unit(scenario.units.index(unit))
             assert (await voter.get(path_of(ballot)))["own_vote"] == "for"
 
             own = await browser.new_page()

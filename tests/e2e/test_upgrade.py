@@ -127,17 +127,17 @@ class People:
                 answer = await http.request(
                     method, f"http://127.0.0.1:{port}/v1/{path}", json=body, headers=headers
                 )
-                fault = (
+                error = (
                     "" if answer.status_code < 500 else f"{answer.status_code} {answer.text[:200]}"
                 )
             except httpx.TransportError as unreachable:
-                fault = repr(unreachable)
-            if not fault:
+                error = repr(unreachable)
+            if not error:
                 assert answer.status_code < 300, f"{path}: {answer.text}"
                 break
-            (self.failed if attempt else self.repeated).append(f"{method} {path}: {fault}")
+            (self.failed if attempt else self.repeated).append(f"{method} {path}: {error}")
         self.slowest = max(self.slowest, time.monotonic() - begun)
-        if path == "applications" and not fault:
+        if path == "applications" and not error:
             self.applied.add(answer.json()["id"])
 
 

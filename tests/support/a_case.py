@@ -6,10 +6,10 @@ from deploy.demo.association import CONDUCT, NO_CONFLICT, finding
 from tests.support.case_office import CaseOffice
 
 C = 2
-SAID = {"text": "说明。"}
-HEARD = {**SAID, "complete": True}
-FINDINGS = {**SAID, "findings": [finding(1)], "intended": "circular"}
-DECISION = {**SAID, "measure": "circular"}
+STATEMENT = {"text": "说明。"}
+HEARD = {**STATEMENT, "complete": True}
+FINDINGS = {**STATEMENT, "findings": [finding(1)], "intended": "circular"}
+DECISION = {**STATEMENT, "measure": "circular"}
 LATEST = {"If-Match": "*"}
 
 
@@ -24,7 +24,12 @@ class Case:
     @classmethod
     async def opened(cls, office: CaseOffice, respondent: int = C, **but: Any) -> "Case":
         """A new case. ``but`` replaces fields of the request."""
-        opening = {**SAID, "respondent": office.units[respondent], "allegations": [CONDUCT], **but}
+        opening = {
+            **STATEMENT,
+            "respondent": office.units[respondent],
+            "allegations": [CONDUCT],
+            **but,
+        }
         opened = await office.officer(5).post("/v1/violation-cases", opening, expect=201)
         return cls(office, f"/v1/violation-cases/{opened['id']}")
 
@@ -36,7 +41,7 @@ class Case:
     async def do(self, caller: Any, action: str, body: Any = None, expect: int = 200) -> Any:
         """Take an action on the case."""
         return await caller.post(
-            f"{self.path}/{action}", body or SAID, expect=expect, headers=LATEST
+            f"{self.path}/{action}", body or STATEMENT, expect=expect, headers=LATEST
         )
 
     async def as_officer(
@@ -62,7 +67,7 @@ class Case:
         await self.as_officer(1, "findings", {**FINDINGS, "findings": [found or finding(1)]})
         await self.office.days(15)
         await self.take(2, "decider")
-        await self.as_officer(2, "decision", {**SAID, "measure": measure})
+        await self.as_officer(2, "decision", {**STATEMENT, "measure": measure})
 
     async def publish(self, zh: str = "结果。", by: int = 2, **more: Any) -> Any:
         """Publish the result as the officer ``by``, by default the decider. Returns it."""

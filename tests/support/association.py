@@ -17,7 +17,7 @@ _LISTS = itertools.count(1000)
 _CSV = {"Content-Type": "text/csv"}
 
 
-class Story(Association):
+class Scenario(Association):
     """The association of one test."""
 
     def public(self) -> Caller:
@@ -74,13 +74,13 @@ async def with_convention(suite: Suite) -> None:
         await secretary.post("/v1/convention/imports", published(convention.json()), expect=201)
 
 
-def story_of(suite: Suite, units: Sequence[str]) -> Story:
+def scenario_of(suite: Suite, units: Sequence[str]) -> Scenario:
     """The association with these members. Its officers are not those of other tests."""
-    return Story(suite.http, suite.issuer, units, suite.advance, staff=f"-{units[0]}")
+    return Scenario(suite.http, suite.issuer, units, suite.advance, staff=f"-{units[0]}")
 
 
 @asynccontextmanager
-async def association(suite: Suite, members: int = 5) -> AsyncIterator[Story]:
+async def association(suite: Suite, members: int = 5) -> AsyncIterator[Scenario]:
     """Import new members and wait until all services know them."""
     registrar = Caller(suite.http, suite.issuer.token(sub="registrar", roles=[Role.REGISTRAR]))
     before = (await registrar.get("/v1/register"))["register_version"]
@@ -93,7 +93,7 @@ async def association(suite: Suite, members: int = 5) -> AsyncIterator[Story]:
     await eventually(is_done)
     newest = await registrar.get(f"/v1/register/movements?after_version={before}")
     units = [movement["member_id"] for movement in newest["items"]][:members]
-    made = story_of(suite, units)
+    made = scenario_of(suite, units)
 
     async def is_known() -> bool:
         answers = [

@@ -26,11 +26,11 @@ class RolledBack(Exception):
 
 async def prepare(publisher: Database, listener: Database, *, aggregates: int) -> None:
     """Create the publisher's table ``things`` and the consumer's table ``effects``."""
-    async with publisher.begin() as work:
+    async with publisher.begin() as tx:
         for statement in TABLES:
-            await work.run(text(statement.format(aggregates=aggregates)))
-    async with listener.begin() as work:
-        await work.run(text(EFFECTS))
+            await tx.run(text(statement.format(aggregates=aggregates)))
+    async with listener.begin() as tx:
+        await tx.run(text(EFFECTS))
 
 
 async def transact(
@@ -45,10 +45,10 @@ async def transact(
     async def write() -> None:
         for thing, rolls_back in waiting:
             try:
-                async with publisher.begin() as work:
-                    number = await work.value(_COUNT_UP, id=f"thing-{thing}")
+                async with publisher.begin() as tx:
+                    number = await tx.value(_COUNT_UP, id=f"thing-{thing}")
                     assert isinstance(number, int)
-                    await work.announce(a_numbered_event(f"thing-{thing}", number))
+                    await tx.publish(a_numbered_event(f"thing-{thing}", number))
                     if rolls_back:
                         raise RolledBack
                 committed.add(Effect(f"thing-{thing}", number))
@@ -61,6 +61,6 @@ async def transact(
 
 async def effects(listener: Database) -> list[Effect]:
     """The consumer's effects, in order."""
-    async with listener.begin() as work:
-        rows = await work.rows(text("SELECT * FROM effects ORDER BY position"))
+    async with listener.begin() as tx:
+        rows = await tx.rows(text("SELECT * FROM effects ORDER BY position"))
         return [Effect(row.aggregate_id, row.number) for row in rows]

@@ -31,20 +31,20 @@ class Held:
         """The later word on an allegation counts."""
         held = cls()
         for entry in entries:
-            said = entry.details or {}
+            payload = entry.details or {}
             if entry.action == "service":
-                held = cls({one["number"]: one["provision"] for one in said["allegations"]})
-            for finding in said.get("findings", ()):
+                held = cls({one["number"]: one["provision"] for one in payload["allegations"]})
+            for finding in payload.get("findings", ()):
                 held.findings[finding["allegation"]] = finding
                 if finding.get("provision"):
                     held.provisions[finding["allegation"]] = finding["provision"]
-            if entry.action == "discontinuance" or said.get("outcome") == "annulled":
+            if entry.action == "discontinuance" or payload.get("outcome") == "annulled":
                 held.findings, held.measure = {}, None
-            elif entry.action == "decision" or said.get("measure"):
-                held.measure = None if said["measure"] == "none" else said["measure"]
-            elif said.get("outcome") == "replaced" and not said.get("findings"):
+            elif entry.action == "decision" or payload.get("measure"):
+                held.measure = None if payload["measure"] == "none" else payload["measure"]
+            elif payload.get("outcome") == "replaced" and not payload.get("findings"):
                 held.measure = held.measure and "circular"
-            elif said.get("outcome") == "replaced" and not held.has_harm:
+            elif payload.get("outcome") == "replaced" and not held.has_harm:
                 held.measure = None
         return held
 
@@ -68,7 +68,7 @@ class Docket:
         respondents = (row for row in people if row.capacity == "respondent")
         self.respondents = sorted(respondents, key=lambda row: row.since)
 
-    def faults(self) -> Iterator[str]:
+    def errors(self) -> Iterator[str]:
         """The rules that its entries break."""
         for entry in self.entries:
             before = self.entries[: entry.number - 1]
@@ -146,6 +146,6 @@ def _involved(entries: Sequence[Any]) -> set[str]:
 
 
 def _waits(entries: Sequence[Any], at: datetime) -> bool:
-    said = [entry.details for entry in entries if entry.action == "extension"]
-    days = [one["until"] for one in said if one["deadline"] == "violation.waiting"]
+    payload = [entry.details for entry in entries if entry.action == "extension"]
+    days = [one["until"] for one in payload if one["deadline"] == "violation.waiting"]
     return bool(days) and days[-1] > str(at.astimezone(ZONE).date())

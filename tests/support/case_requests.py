@@ -13,8 +13,8 @@ from tests.support.case_stages import (
     REPORTED,
     RESPONSE,
     RESULT,
-    SAID,
     SENDER,
+    STATEMENT,
     Matter,
     a_case,
     a_dispute,
@@ -39,7 +39,7 @@ from tests.support.case_stages import (
 )
 from tests.support.world import Request, Who, World
 
-DONE = {**SAID, "is_done": True}
+DONE = {**STATEMENT, "is_done": True}
 Stage = Callable[[World], Awaitable[Matter]]
 Factory = Callable[[World], Awaitable[Request]]
 
@@ -52,69 +52,69 @@ async def asking_for_time(world: World) -> Matter:
 
 
 ACTIONS: Mapping[str, tuple[Stage, Who, str, Any]] = {
-    "answer_dispute": (a_dispute, Who.FULL, "response", SAID),
+    "answer_dispute": (a_dispute, Who.FULL, "response", STATEMENT),
     "refuse_offer": (a_dispute, Who.FULL, "offer-refusal", {"offer": 2}),
     "refuse_mediation": (a_dispute, Who.FULL, "mediation-refusal", None),
-    "ask_reporter": (a_report, Who.CASE_OFFICER, "question", SAID),
-    "add_to_report": (a_report, Who.FULL, "response", SAID),
+    "ask_reporter": (a_report, Who.CASE_OFFICER, "question", STATEMENT),
+    "add_to_report": (a_report, Who.FULL, "response", STATEMENT),
     "post_report_letter": (by_post, Who.CASE_OFFICER, "letters/1/posting", None),
     "correct_report_sender": (by_post, Who.CASE_OFFICER, "sender", SENDER),
-    "discontinue_case": (a_case, Who.CASE_OFFICER, "discontinuance", SAID),
-    "make_offer": (a_dispute, Who.FULL, "offer", SAID),
+    "discontinue_case": (a_case, Who.CASE_OFFICER, "discontinuance", STATEMENT),
+    "make_offer": (a_dispute, Who.FULL, "offer", STATEMENT),
     "accept_offer": (a_dispute, Who.FULL, "acceptance", {"offer": 2}),
     "consent_to_mediation": (a_dispute, Who.FULL, "mediation-consent", None),
     "take_mediation": (in_mediation, Who.MEDIATOR, "assignment", NO_CONFLICT),
     "refuse_mediator": (mediated, Who.FULL, "challenge", None),
-    "record_session": (mediated, Who.MEDIATOR, "session", SAID),
-    "withdraw_from_dispute": (a_dispute, Who.FULL, "withdrawal", SAID),
-    "end_dispute": (mediated, Who.MEDIATOR, "ending", SAID),
+    "record_session": (mediated, Who.MEDIATOR, "session", STATEMENT),
+    "withdraw_from_dispute": (a_dispute, Who.FULL, "withdrawal", STATEMENT),
+    "end_dispute": (mediated, Who.MEDIATOR, "ending", STATEMENT),
     "open_case_from_report": (
         a_report,
         Who.CASE_OFFICER,
         "opening",
-        {**SAID, "allegations": [CONDUCT]},
+        {**STATEMENT, "allegations": [CONDUCT]},
     ),
-    "refuse_report": (a_report, Who.CASE_OFFICER, "refusal", SAID),
-    "object_to_screening": (refused, Who.FULL, "objection", SAID),
-    "withdraw_report": (a_report, Who.FULL, "withdrawal", SAID),
+    "refuse_report": (a_report, Who.CASE_OFFICER, "refusal", STATEMENT),
+    "object_to_screening": (refused, Who.FULL, "objection", STATEMENT),
+    "withdraw_report": (a_report, Who.FULL, "withdrawal", STATEMENT),
     "assign_case_officer": (
         a_case,
         Who.CASE_OFFICER,
         "assignment",
         {"capacity": "investigator", **NO_CONFLICT},
     ),
-    "serve_allegations": (investigated_by_officer, Who.CASE_OFFICER, "service", SAID),
-    "answer_allegations": (served_by_officer, Who.FULL, "response", SAID),
-    "record_hearing": (served_by_officer, Who.CASE_OFFICER, "session", SAID),
-    "add_note": (a_case, Who.CASE_OFFICER, "note", SAID),
+    "serve_allegations": (investigated_by_officer, Who.CASE_OFFICER, "service", STATEMENT),
+    "answer_allegations": (served_by_officer, Who.FULL, "response", STATEMENT),
+    "record_hearing": (served_by_officer, Who.CASE_OFFICER, "session", STATEMENT),
+    "add_note": (a_case, Who.CASE_OFFICER, "note", STATEMENT),
     "review_line": (with_a_promise, Who.CASE_OFFICER, "review", {**DONE, "watched_day": "3.1"}),
     "review_term": (promising, Who.FULL, "review", {**DONE, "watched_day": "4.1"}),
     "make_findings": (served_by_officer, Who.CASE_OFFICER, "findings", FINDINGS),
-    "return_case": (at_hearing, Who.CASE_OFFICER, "returning", SAID),
+    "return_case": (at_hearing, Who.CASE_OFFICER, "returning", STATEMENT),
     "decide_case": (at_hearing, Who.CASE_OFFICER, "decision", DECISION),
     "publish_result": (decided, Who.CASE_OFFICER, "publication", RESULT),
     "correct_result": (published, Who.CASE_OFFICER, "addendum", RESULT),
-    "request_reconsideration": (decided, Who.FULL, "reconsideration-request", SAID),
-    "reopen_case": (published, Who.CASE_OFFICER, "reopening", SAID),
+    "request_reconsideration": (decided, Who.FULL, "reconsideration-request", STATEMENT),
+    "reopen_case": (published, Who.CASE_OFFICER, "reopening", STATEMENT),
     "reconsider_case": (
         in_reconsideration,
         Who.CASE_OFFICER,
         "reconsideration",
-        {**SAID, "outcome": "confirmed"},
+        {**STATEMENT, "outcome": "confirmed"},
     ),
     "challenge_officer": (served_by_officer, Who.FULL, "challenge", CHALLENGE),
     "reject_challenge": (challenged, Who.CASE_OFFICER, "rejection", CHALLENGE),
-    "confirm_entries": (served_by_officer, Who.CASE_OFFICER, "confirmation", SAID),
+    "confirm_entries": (served_by_officer, Who.CASE_OFFICER, "confirmation", STATEMENT),
     "refuse_time": (
         asking_for_time,
         Who.CASE_OFFICER,
         "extension-refusal",
-        {**SAID, "deadline": RESPONSE},
+        {**STATEMENT, "deadline": RESPONSE},
     ),
-    "close_inspection": (an_inspection, Who.CASE_OFFICER, "closure", SAID),
-    "add_to_assessment": (an_assessment, Who.FULL, "answer", SAID),
-    "return_assessment": (an_assessment, Who.CASE_OFFICER, "returning", SAID),
-    "review_assessment": (an_assessment, Who.CASE_OFFICER, "review", SAID),
+    "close_inspection": (an_inspection, Who.CASE_OFFICER, "closure", STATEMENT),
+    "add_to_assessment": (an_assessment, Who.FULL, "answer", STATEMENT),
+    "return_assessment": (an_assessment, Who.CASE_OFFICER, "returning", STATEMENT),
+    "review_assessment": (an_assessment, Who.CASE_OFFICER, "review", STATEMENT),
 }
 
 READS: Mapping[str, tuple[Stage, Who, str]] = {
@@ -160,9 +160,9 @@ async def file_report(world: World) -> Request:
 
 async def join_report(world: World) -> Request:
     report = await a_report(world)
-    opening = {"respondent": world.other, **SAID, "allegations": [CONDUCT]}
+    opening = {"respondent": world.other, **STATEMENT, "allegations": [CONDUCT]}
     case = await officer(world, 1).post("/v1/violation-cases", opening, expect=201)
-    body = {**SAID, "case_id": case["id"]}
+    body = {**STATEMENT, "case_id": case["id"]}
     path = f"{path_of(report)}/joining"
     return Request("POST", path, Who.CASE_OFFICER, body, headers=if_match(report))
 
@@ -171,7 +171,7 @@ def _extended(matter: Matter, who: Who) -> Request:
     """The request to extend the first deadline of ``matter``."""
     term = matter["deadlines"][0]
     until = (date.fromisoformat(term["due_on"]) + timedelta(days=5)).isoformat()
-    body = {**SAID, "deadline": term["rule"], "until": until}
+    body = {**STATEMENT, "deadline": term["rule"], "until": until}
     return Request("POST", f"{path_of(matter)}/extension", who, body)
 
 
@@ -185,33 +185,33 @@ async def extend_case(world: World) -> Request:
 
 async def join_cases(world: World) -> Request:
     case, other = await a_case(world), await a_case(world)
-    body = {**SAID, "case_id": other["id"]}
+    body = {**STATEMENT, "case_id": other["id"]}
     path = f"{path_of(case)}/joining"
     return Request("POST", path, Who.CASE_OFFICER, body, headers=if_match(case))
 
 
 async def ask_for_time(world: World) -> Request:
     case = await investigated_by_officer(world)
-    served = await do(world.as_(Who.CASE_OFFICER), case, "service", SAID)
+    served = await do(world.as_(Who.CASE_OFFICER), case, "service", STATEMENT)
     (due_on,) = (d["due_on"] for d in served["deadlines"] if d["rule"] == RESPONSE)
     until = (date.fromisoformat(due_on) + timedelta(days=5)).isoformat()
-    body = {**SAID, "deadline": RESPONSE, "until": until}
+    body = {**STATEMENT, "deadline": RESPONSE, "until": until}
     return Request("POST", f"{path_of(case)}/extension-request", Who.FULL, body)
 
 
 async def open_violation_case(world: World) -> Request:
-    body = {"respondent": world.own, **SAID, "allegations": [CONDUCT]}
+    body = {"respondent": world.own, **STATEMENT, "allegations": [CONDUCT]}
     return Request("POST", "/v1/violation-cases", Who.CASE_OFFICER, body)
 
 
 async def open_inspection(_: World) -> Request:
-    body = {**SAID, "provisions": ["art_13"], "audience": {"kind": "all"}}
+    body = {**STATEMENT, "provisions": ["art_13"], "audience": {"kind": "all"}}
     return Request("POST", "/v1/inspections", Who.CASE_OFFICER, body)
 
 
 async def file_assessment(world: World) -> Request:
     path = f"{path_of(await an_inspection(world))}/assessments"
-    return Request("POST", path, Who.FULL, SAID)
+    return Request("POST", path, Who.FULL, STATEMENT)
 
 
 async def upload_document(_: World) -> Request:

@@ -77,11 +77,11 @@ class Truth:
     async def read(cls, walk: Walk) -> "Truth":
         """Read the rows."""
         rows = {}
-        async with walk.office.database.begin() as work:
+        async with walk.office.database.begin() as tx:
             for table in ("matters", "participants", "recusals", "results"):
-                rows[table] = await work.rows(text(f"SELECT * FROM {table}"))
+                rows[table] = await tx.rows(text(f"SELECT * FROM {table}"))
             ordered = text("SELECT * FROM docket_entries ORDER BY matter_id, number")
-            rows["docket_entries"] = await work.rows(ordered)
+            rows["docket_entries"] = await tx.rows(ordered)
         return cls(rows)
 
     def owed_to(self, reader: Reader) -> set[tuple[str, int]]:
@@ -122,7 +122,7 @@ class Truth:
             for r in self.recusals
         )
 
-    def faults(self) -> Iterator[str]:
+    def errors(self) -> Iterator[str]:
         """The rules that the stored dockets, results and answers break."""
         entries, people = defaultdict(list), defaultdict(list)
         for row in self.entries:
@@ -131,7 +131,7 @@ class Truth:
             people[row.matter_id].append(row)
         cases = {id: Docket(entries[id], people[id]) for id in self.matters if id[:3] == "cas"}
         for case in cases.values():
-            yield from case.faults()
+            yield from case.errors()
         for result in self.results:
             yield from cases[result.case_id].faults_of_result(result)
         for report in (m for m in self.matters.values() if m.id[:3] == "rpt"):
@@ -152,12 +152,12 @@ def watched_in(docket: Sequence[dict[str, Any]]) -> dict[str, bool]:
     texts = {entry["number"]: entry["text"] or "" for entry in docket}
     lines, done = {}, {}
     for entry in docket:
-        said, action = entry["details"], entry["action"]
-        written = texts[said["offer"] if action == "settlement" else entry["number"]]
+        payload, action = entry["details"], entry["action"]
+        written = texts[payload["offer"] if action == "settlement" else entry["number"]]
         if PROMISE in written and action != "offer":
             lines[f"{entry['number']}.1"] = written
-        if "watched_day" in said and entry["capacity"] != "respondent":
-            done[said["watched_day"]] = said["is_done"]
+        if "watched_day" in payload and entry["capacity"] != "respondent":
+            done[payload["watched_day"]] = payload["is_done"]
     return {written: done.get(id, False) for id, written in lines.items()}
 
 
@@ -183,7 +183,7 @@ def wrong_with(
 async def violations(walk: Walk, issuer: str) -> Counter[str]:
     """Count the violations of the rules in everything that callers can read after a walk."""
     truth = await Truth.read(walk)
-    wrong = Counter(truth.faults())
+    wrong = Counter(truth.errors())
     served: dict[str, int] = {}
     for entry in truth.entries:
         if entry.action == "service":

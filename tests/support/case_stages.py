@@ -13,16 +13,16 @@ from tests.support.world import Who, World
 
 Matter = dict[str, Any]
 
-SAID = {"text": "说明。"}
+STATEMENT = {"text": "说明。"}
 RESPONSE = "violation.response_term"
 PROMISE = {"text": "2099-03-02 付款。Pays."}
-HEARD = {**SAID, "complete": True}
+HEARD = {**STATEMENT, "complete": True}
 SENDER = {"name": "王芳", "postal_address": "北京市东城区示例街1号"}
 REPORTED = {"text": TEXT, "allegations": [{**CONDUCT, "citation": "第十三条"}]}
-FINDINGS = {**SAID, "findings": [finding(1)], "intended": "circular"}
-DECISION = {**SAID, "measure": "circular"}
+FINDINGS = {**STATEMENT, "findings": [finding(1)], "intended": "circular"}
+DECISION = {**STATEMENT, "measure": "circular"}
 RESULT = {"text": {"zh": "结果。"}}
-CHALLENGE = {**SAID, "capacity": "investigator"}
+CHALLENGE = {**STATEMENT, "capacity": "investigator"}
 
 
 def officer(world: World, number: int) -> Caller:
@@ -41,7 +41,7 @@ async def a_dispute(world: World) -> Matter:
     """A dispute in consultation, with an offer by the other party in entry 2."""
     filed = {"parties": [world.other], "text": TEXT}
     dispute = await world.as_(Who.FULL).post("/v1/disputes", filed, expect=201)
-    return await do(world.as_(Who.OTHER), dispute, "offer", SAID)
+    return await do(world.as_(Who.OTHER), dispute, "offer", STATEMENT)
 
 
 async def in_mediation(world: World) -> Matter:
@@ -81,12 +81,12 @@ async def by_post(world: World) -> Matter:
 
 async def refused(world: World) -> Matter:
     """A report that another officer has refused."""
-    return await do(officer(world, 1), await a_report(world), "refusal", SAID)
+    return await do(officer(world, 1), await a_report(world), "refusal", STATEMENT)
 
 
 async def a_case(world: World) -> Matter:
     """A case against the unit ``own``, which has not been notified yet."""
-    body = {"respondent": world.own, **SAID, "allegations": [CONDUCT]}
+    body = {"respondent": world.own, **STATEMENT, "allegations": [CONDUCT]}
     opened: Matter = await officer(world, 1).post("/v1/violation-cases", body, expect=201)
     return opened
 
@@ -110,7 +110,7 @@ async def with_a_promise(world: World) -> Matter:
 async def served_by_officer(world: World) -> Matter:
     """A case that CASE_OFFICER investigates, after the respondent's response."""
     case = await investigated_by_officer(world)
-    await do(world.as_(Who.CASE_OFFICER), case, "service", SAID)
+    await do(world.as_(Who.CASE_OFFICER), case, "service", STATEMENT)
     return await do(world.as_(Who.FULL), case, "response", HEARD)
 
 
@@ -118,7 +118,7 @@ async def heard(world: World, investigator: Caller) -> Matter:
     """A case whose respondent answered the allegations and the findings."""
     case = await a_case(world)
     await taken(investigator, case, "investigator")
-    await do(investigator, case, "service", SAID)
+    await do(investigator, case, "service", STATEMENT)
     await do(world.as_(Who.FULL), case, "response", HEARD)
     await do(investigator, case, "findings", FINDINGS)
     return await do(world.as_(Who.FULL), case, "response", HEARD)
@@ -153,14 +153,14 @@ async def challenged(world: World) -> Matter:
     """A case in which the respondent has challenged the investigator."""
     other, case = officer(world, 2), await a_case(world)
     await taken(other, case, "investigator")
-    await do(other, case, "service", SAID)
+    await do(other, case, "service", STATEMENT)
     return await do(world.as_(Who.FULL), case, "challenge", CHALLENGE)
 
 
 async def an_inspection(world: World) -> Matter:
     """An inspection of the unit ``own``."""
     audience = {"kind": "members", "members": [world.own]}
-    body = {**SAID, "provisions": ["art_13"], "audience": audience}
+    body = {**STATEMENT, "provisions": ["art_13"], "audience": audience}
     opened: Matter = await officer(world, 1).post("/v1/inspections", body, expect=201)
     return opened
 
@@ -168,5 +168,5 @@ async def an_inspection(world: World) -> Matter:
 async def an_assessment(world: World) -> Matter:
     """The answer of the unit ``own`` to an inspection."""
     path = f"{path_of(await an_inspection(world))}/assessments"
-    answered: Matter = await world.as_(Who.FULL).post(path, SAID, expect=201)
+    answered: Matter = await world.as_(Who.FULL).post(path, STATEMENT, expect=201)
     return answered

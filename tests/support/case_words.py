@@ -5,7 +5,7 @@ from datetime import date, timedelta
 from random import Random
 from typing import Any
 
-SAID = {"text": "陈述。"}
+STATEMENT = {"text": "陈述。"}
 PROVISIONS = ("art_9", "art_13")
 NEEDED = {
     "mediation": "mediator",
@@ -33,11 +33,14 @@ class Words:
         of_kind = {"dsp": self._in_dispute, "rpt": self._in_report, "cas": self._in_case}
         line = f"{self.random.choice(self.promises or [1])}.1"
         bodies = {
-            "joining": {**SAID, "case_id": self.random.choice(self.cases or [f"cas_{'0' * 32}"])},
-            "review": {**SAID, "watched_day": line, "is_done": self._chance(0.7)},
+            "joining": {
+                **STATEMENT,
+                "case_id": self.random.choice(self.cases or [f"cas_{'0' * 32}"]),
+            },
+            "review": {**STATEMENT, "watched_day": line, "is_done": self._chance(0.7)},
             **of_kind[self.matter_id[:3]](),
         }
-        body: dict[str, Any] | None = bodies.get(action, SAID)
+        body: dict[str, Any] | None = bodies.get(action, STATEMENT)
         return body
 
     def _in_dispute(self) -> dict[str, Any]:
@@ -46,17 +49,21 @@ class Words:
             "acceptance": {"offer": self.random.choice(self.promises or [1])},
             "offer-refusal": {"offer": self.random.randint(1, 12)},
             "assignment": {"no_conflict": True},
-            "extension": {**SAID, "deadline": "dispute.mediation_term", "until": self._day(5, 60)},
+            "extension": {
+                **STATEMENT,
+                "deadline": "dispute.mediation_term",
+                "until": self._day(5, 60),
+            },
             **dict.fromkeys(("mediation-consent", "mediation-refusal", "challenge")),
         }
 
     def _in_report(self) -> dict[str, Any]:
-        return {"opening": {**SAID, "allegations": self.alleged}}
+        return {"opening": {**STATEMENT, "allegations": self.alleged}}
 
     def _in_case(self) -> dict[str, Any]:
         pick = self.random.choice
-        said = self._promise(self.random.randint(1, 40)) if self._chance(0.3) else SAID
-        heard = {**said, "complete": self._chance(0.8)}
+        payload = self._promise(self.random.randint(1, 40)) if self._chance(0.3) else STATEMENT
+        heard = {**payload, "complete": self._chance(0.8)}
         term = f"violation.{'hearing' if self.status == 'hearing' else 'response'}_term"
         waits = {"deadline": "violation.waiting", "until": self._day(0, pick([0, 5, 20]))}
         longer = {"deadline": term, "until": pick([self._day(5, 30), "2001-12-31"])}
@@ -65,17 +72,17 @@ class Words:
                 "no_conflict": True,
                 "capacity": NEEDED.get(self.status, "investigator"),
             },
-            "challenge": {**SAID, "capacity": "investigator"},
-            "rejection": {**SAID, "capacity": "investigator"},
-            "extension": {**SAID, **(waits if self._chance(0.9) else longer)},
-            "extension-request": {**SAID, "deadline": term, "until": self._day(5, 60)},
-            "extension-refusal": {**SAID, "deadline": term},
+            "challenge": {**STATEMENT, "capacity": "investigator"},
+            "rejection": {**STATEMENT, "capacity": "investigator"},
+            "extension": {**STATEMENT, **(waits if self._chance(0.9) else longer)},
+            "extension-request": {**STATEMENT, "deadline": term, "until": self._day(5, 60)},
+            "extension-refusal": {**STATEMENT, "deadline": term},
             "note": self._promise(self.random.randint(1, 40)),
-            "findings": {**SAID, "intended": None, "findings": [*map(self._finding, (1, 2))]},
+            "findings": {**STATEMENT, "intended": None, "findings": [*map(self._finding, (1, 2))]},
             "response": heard,
             "reconsideration-request": heard,
             "decision": {
-                **SAID,
+                **STATEMENT,
                 "measure": pick(["circular", "cancellation", "circular", None]),
                 "findings": [self._departure()] if self._chance(0.3) else [],
             },
@@ -88,7 +95,7 @@ class Words:
         pick = self.random.choice
         outcome = pick(["confirmed", "annulled", *["replaced"] * 8])
         restored = "never_ceased" if outcome != "confirmed" and self._chance(0.2) else None
-        body = {**SAID, "outcome": outcome, "cancellation": restored}
+        body = {**STATEMENT, "outcome": outcome, "cancellation": restored}
         if outcome == "replaced":
             body["findings"] = [self._departure()] if self._chance(0.8) else []
             body["measure"] = pick([None, None, None, "none", "circular", "cancellation"])

@@ -6,7 +6,7 @@ from datetime import date
 from shared.contracts.amendments import RollRequested
 from shared.contracts.membership import BulletinPublished
 from shared.db.event_tables import incoming_aggregates, incoming_events, poison_messages
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.chain import EMPTY_HEAD
 from shared.kernel.ids import new_id
 
@@ -33,21 +33,19 @@ def a_numbered_event(aggregate_id: str, number: int) -> BulletinPublished:
     )
 
 
-async def add_dead_event(work: Work) -> str:
+async def add_dead_event(tx: Transaction) -> str:
     """Insert a dead letter into the event inbox of a service. Returns the event's id."""
     event_id = new_id("evt")
     of_aggregate = {"source": "amendments", "aggregate_id": new_id("bal")}
-    await work.add(incoming_aggregates, of_aggregate)
+    await tx.add(incoming_aggregates, of_aggregate)
     event = {"event_id": event_id, "sequence": 1, "follows": 0, "body": "{}", "status": "dead"}
-    await work.add(
-        incoming_events, {**of_aggregate, **event, "type": "amendments.nothing.heard.v1"}
-    )
+    await tx.add(incoming_events, {**of_aggregate, **event, "type": "amendments.nothing.heard.v1"})
     return event_id
 
 
-async def put_aside(work: Work, body: bytes = b"no event") -> str:
+async def put_aside(tx: Transaction, body: bytes = b"no event") -> str:
     """Put a message aside, as the first release did in an outage of the database. Returns its id."""
     sha256 = hashlib.sha256(body).hexdigest()
     reason = "it crashed a process"
-    await work.save(poison_messages, {"sha256": sha256, "reason": reason, "body": body})
+    await tx.save(poison_messages, {"sha256": sha256, "reason": reason, "body": body})
     return sha256

@@ -59,8 +59,8 @@ class Mailbox:
         email = message_from_bytes(envelope.content, policy=policy.default)
         assert isinstance(email, EmailMessage)
         assert envelope.rcpt_tos == [email["To"]]
-        if fault := fault_in(email, envelope.content):
-            return f"550 5.7.1 {fault}"
+        if error := fault_in(email, envelope.content):
+            return f"550 5.7.1 {error}"
         self.received.append(email)
         if email["To"] not in self.slow_recipients:
             await asyncio.sleep(self.seconds)

@@ -15,7 +15,7 @@ from shared.db.database import Database
 from shared.db.event_tables import test_clock
 from shared.db.migrations import upgrade
 from shared.db.roster_changes import enter_changes
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Role, Scope, Subject
 from shared.service import Service
 from shared.settings import ServiceSettings, SuiteSettings
@@ -55,13 +55,13 @@ class ServiceOffice:
 
     async def scalar(self, statement: str, **values: Any) -> Any:
         """The first value that a query returns."""
-        async with self.database.begin() as work:
-            return await work.value(text(statement), **values)
+        async with self.database.begin() as tx:
+            return await tx.value(text(statement), **values)
 
     async def execute(self, statement: str, **values: Any) -> None:
         """Run a statement."""
-        async with self.database.begin() as work:
-            await work.run(text(statement), **values)
+        async with self.database.begin() as tx:
+            await tx.run(text(statement), **values)
 
     async def waits_for_lock(self, waiting: int = 1) -> None:
         """Wait until at least ``waiting`` transactions wait for a lock."""
@@ -92,12 +92,12 @@ class RosterOffice(ServiceOffice):
         """Enter the changes since the last call in the roster, or all of them ``again``."""
         changes = self.register.changes[0 if again else self._told :]
         self._told = self.register.version
-        async with self.database.begin() as work:
-            await self.hear(work, changes)
+        async with self.database.begin() as tx:
+            await self.hear(tx, changes)
 
-    async def hear(self, work: Work, changes: Sequence[RegisterChange]) -> None:
+    async def hear(self, tx: Transaction, changes: Sequence[RegisterChange]) -> None:
         """What the service does with changes that arrive."""
-        await enter_changes(work, changes)
+        await enter_changes(tx, changes)
 
     async def member(self, *sectors: str, scope: Scope, former: str | None = None) -> str:
         """Add a member, or make a ``former`` one a member again. Returns its id."""
@@ -118,5 +118,5 @@ class RosterOffice(ServiceOffice):
 
     async def advance(self, span: timedelta) -> None:
         """Set procedure time ahead of real time by ``span``. This replaces an earlier ``span``."""
-        async with self.database.begin() as work:
-            await work.save(test_clock, {"only": True, "advance": span})
+        async with self.database.begin() as tx:
+            await tx.save(test_clock, {"only": True, "advance": span})

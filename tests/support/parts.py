@@ -7,10 +7,10 @@ from functools import partial
 from shared.contracts.base import Envelope
 from shared.db.database import Database
 from shared.messaging.bus import Bus
-from shared.messaging.handler import Handler, Reactions
+from shared.messaging.handler import EventDispatcher, EventHandlers
 from shared.messaging.ingestor import Ingestor
 from shared.messaging.relay import Relay
-from tests.support.keeping import keeping
+from tests.support.supervised import supervised
 
 
 @asynccontextmanager
@@ -20,19 +20,19 @@ async def side(
     bus: Bus,
     *,
     listens: Sequence[str] = (),
-    reactions: Reactions | None = None,
+    handlers: EventHandlers | None = None,
 ) -> AsyncIterator[Ingestor]:
     """Run the relay, ingestor and handler of service ``name`` until the block ends."""
-    handler = Handler(database, reactions or {})
+    handler = EventDispatcher(database, handlers or {})
     ingestor = Ingestor(database, handler)
     relay = Relay(database, bus, has_consumer=lambda _type: True)
-    async with keeping(relay.run, handler.run, partial(bus.consume, name, listens, ingestor)):
+    async with supervised(relay.run, handler.run, partial(bus.consume, name, listens, ingestor)):
         yield ingestor
 
 
-async def hear(database: Database, reactions: Reactions, announced: Sequence[Envelope]) -> None:
+async def hear(database: Database, handlers: EventHandlers, announced: Sequence[Envelope]) -> None:
     """Store the events ``announced`` in this order, and handle all that can be handled."""
-    handler = Handler(database, reactions)
+    handler = EventDispatcher(database, handlers)
     await Ingestor(database, handler).ingest([event.to_json() for event in announced])
     while await handler.handle_waiting():
         pass

@@ -25,7 +25,7 @@ SEARCHABLE = Path(searching.__file__).with_name("searchable.sql").read_text("utf
 FOLDER = "gongyue-test-"
 MEMORY_BYTES = 4 * 1024**3
 DROPPED_TOGETHER = 20
-FLOOR = (event_tables.metadata, roster.metadata, rulebooks.metadata)
+SHARED_TABLES = (event_tables.metadata, roster.metadata, rulebooks.metadata)
 
 
 class TestPostgres:
@@ -81,9 +81,9 @@ class TestPostgres:
             self.server.drop_databases(self._unused)
             self._unused.clear()
 
-    def floor(self) -> str:
+    def new_database(self) -> str:
         """Create a database with only the tables that all services share. Returns its URL."""
-        return self.clone("floor", lambda url: create_tables(url, (*FLOOR, acts.metadata)))
+        return self.clone("shared", lambda url: create_tables(url, (*SHARED_TABLES, acts.metadata)))
 
 
 @asynccontextmanager
@@ -109,8 +109,8 @@ def _folder_in_memory() -> Path | None:
 
 async def read_value(database: Database, statement: TextClause, **values: Any) -> Any:
     """Read one value without a transaction, or run a statement that must not be in one."""
-    async with database.read() as reading:
-        return await reading.value(statement, **values)
+    async with database.read() as db:
+        return await db.value(statement, **values)
 
 
 def create_tables(url: str, tables: Iterable[MetaData]) -> None:

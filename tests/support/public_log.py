@@ -15,8 +15,8 @@ from shared.kernel.ids import new_id
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service
 from tests.integration.notifications.conftest import Office
+from tests.support.log_monitor import LogMonitor
 from tests.support.parts import hear
-from tests.support.stranger import Stranger
 from tests.support.suite import SUITE, running
 
 SEED = bytes(range(32))
@@ -32,25 +32,25 @@ async def office_with_log(service: Service, *seeds: bytes) -> AsyncIterator[Offi
     )
     logging = notifications(settings, SUITE)
     async with running(logging, MemoryBus(), parts={Part.API}) as app:
-        async with app.database.begin() as work:
-            now = work.now
+        async with app.database.begin() as tx:
+            now = tx.now
         yield Office(app, logging, now)
 
 
-def stranger(office: Office, series: int = 1, seed: bytes = SEED) -> Stranger:
+def monitor(office: Office, series: int = 1, seed: bytes = SEED) -> LogMonitor:
     """Somebody who knows the log's address and one of its keys."""
     url = f"/v1/log/{series}"
-    return Stranger(office.app.http, url, LogKey(f"{ORIGIN}/{series}", seed).verifier)
+    return LogMonitor(office.app.http, url, LogKey(f"{ORIGIN}/{series}", seed).verifier)
 
 
 async def publish(office: Office) -> None:
     """Sign a checkpoint, as if an hour had passed."""
-    async with office.database.begin() as work:
-        await work.run(text("UPDATE log_state SET signed_at = '-infinity'"))
+    async with office.database.begin() as tx:
+        await tx.run(text("UPDATE log_state SET signed_at = '-infinity'"))
     assert await office.run_timer("sign_checkpoint")
 
 
 async def deliver(office: Office, event: Event, sequence: int = 1) -> None:
     """Let notifications handle an event of another service."""
     sent = envelope(event, id=new_id("evt"), sequence=sequence, time=office.register.now)
-    await hear(office.database, office.service.reactions, [sent])
+    await hear(office.database, office.service.handlers, [sent])

@@ -7,7 +7,7 @@ from itertools import pairwise
 
 
 @dataclass(slots=True)
-class Said:
+class DatedValue:
     """A value that somebody set on the day ``entered``, valid from the day ``since`` on."""
 
     since: date
@@ -20,8 +20,8 @@ class UnitRules:
     """One unit: its memberships as first day and day of leaving, and what was said about it, in the order of entry."""
 
     memberships: list[tuple[date, date | None]] = field(default_factory=list)
-    names: list[Said] = field(default_factory=list)
-    chairs: list[Said] = field(default_factory=list)
+    names: list[DatedValue] = field(default_factory=list)
+    chairs: list[DatedValue] = field(default_factory=list)
     leaves_on: date | None = None
     merges_into: str | None = None
 
@@ -33,24 +33,24 @@ class UnitRules:
     def join(self, day: date, name: str, chair: str) -> None:
         """Begin a membership."""
         self.memberships.append((day, None))
-        self.names.append(Said(day, day, name))
-        self.chairs.append(Said(day, day, chair))
+        self.names.append(DatedValue(day, day, name))
+        self.chairs.append(DatedValue(day, day, chair))
 
     def leave(self, day: date) -> None:
         """End the membership, and what was planned for later days."""
         self.memberships[-1] = self.memberships[-1][0], day
         self.leaves_on = self.merges_into = None
-        for said in (self.names, self.chairs):
-            said[:] = [one for one in said if one.since <= day]
+        for values in (self.names, self.chairs):
+            values[:] = [one for one in values if one.since <= day]
 
     def was_member_on(self, day: date) -> bool:
         """True if the unit was a member at the end of ``day``."""
         return any(first <= day and (end is None or day < end) for first, end in self.memberships)
 
 
-def on(day: date, said: list[Said]) -> str:
+def on(day: date, values: list[DatedValue]) -> str:
     """What is valid on ``day``: what was said for the latest day, and of that the last word."""
-    order = [(one.since, place, one.value) for place, one in enumerate(said) if one.since <= day]
+    order = [(one.since, place, one.value) for place, one in enumerate(values) if one.since <= day]
     return max(order)[2]
 
 

@@ -9,7 +9,7 @@ import pytest
 
 from shared.http.server.health import newest_revision
 from shared.service import Service
-from tests.architecture.source_code import FLOORS, ROOT
+from tests.architecture.source_code import ROOT, SOURCE_PACKAGES
 
 RELEASED = ("aa3fd47", "1e62f0d", "4706886b")
 """The released commits, oldest first."""
@@ -28,7 +28,7 @@ def release_of(revision: str, folder: Path) -> Path:
     """The code, the docs and the tests of an earlier release."""
     folder.mkdir()
     archive = subprocess.run(
-        ["git", "archive", revision, *FLOORS, "docs", "tests", "pyproject.toml"],
+        ["git", "archive", revision, *SOURCE_PACKAGES, "docs", "tests", "pyproject.toml"],
         cwd=ROOT,
         capture_output=True,
         check=False,
@@ -41,8 +41,8 @@ def release_of(revision: str, folder: Path) -> Path:
 
 def next_release(services: Sequence[Service], folder: Path) -> Path:
     """This code with one more revision for each service, which adds a column to every table."""
-    for floor in FLOORS:
-        shutil.copytree(ROOT / floor, folder / floor)
+    for package in SOURCE_PACKAGES:
+        shutil.copytree(ROOT / package, folder / package)
     for service in services:
         before = newest_revision(service.migrations)
         revision = LATER.format(

@@ -16,8 +16,8 @@ from starlette.routing import Route
 
 from shared.serve import server
 from tests.support.eventually import eventually
+from tests.support.log_monitor import LogMonitor, node
 from tests.support.ports import free_port
-from tests.support.stranger import Stranger, node
 
 
 def is_consistent(old: int, size: int, roots: tuple[bytes, bytes], proof: list[bytes]) -> bool:
@@ -48,7 +48,7 @@ def is_consistent(old: int, size: int, roots: tuple[bytes, bytes], proof: list[b
 class Witness:
     """It signs checkpoints of the logs with these public keys, by origin. ``seen``: the latest size and root of each."""
 
-    logs: dict[str, Stranger]
+    logs: dict[str, LogMonitor]
     name: str = "witness.example"
     seen: dict[str, tuple[int, bytes]] = field(default_factory=dict)
     url: str = ""

@@ -254,8 +254,8 @@ class World:
 
     async def dead_event(self, service: str) -> str:
         """Insert a dead letter into the event inbox of ``service``. Returns the event's id."""
-        async with self.database(service).begin() as work:
-            return await add_dead_event(work)
+        async with self.database(service).begin() as tx:
+            return await add_dead_event(tx)
 
     async def circular(self, then: str = "", json: Any = None, **changes: Any) -> dict[str, Any]:
         """Draft a circular, then do the action ``then`` on it. Returns the circular."""
@@ -280,8 +280,8 @@ class World:
 
         async def is_known() -> bool:
             for service in ("amendments", "cases", "notifications"):
-                async with self.database(service).begin() as work:
-                    if (await watermark(work)).version < version:
+                async with self.database(service).begin() as tx:
+                    if (await watermark(tx)).version < version:
                         return False
             return True
 

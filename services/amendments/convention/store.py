@@ -29,7 +29,7 @@ from shared.db.pagination import paginated
 from shared.db.rows import from_row, to_row
 from shared.db.rulebooks import find_rulebook, newest_rulebook
 from shared.db.sql_time import TODAY
-from shared.db.transaction import Reading, Work
+from shared.db.transaction import Reader, Transaction
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook
@@ -59,12 +59,12 @@ class LockedConvention:
     rulebook_id: str
 
 
-async def lock_convention(work: Work) -> LockedConvention:
+async def lock_convention(tx: Transaction) -> LockedConvention:
     """Lock the convention until the end of the transaction.
 
     The clock is read after the lock, so that later changes have later instants.
     """
-    await work.run(
+    await tx.run(
         """
         INSERT INTO convention (id, rulebook_id) VALUES (:id, :rulebook_id) ON CONFLICT DO NOTHING
         """,
@@ -72,19 +72,19 @@ async def lock_convention(work: Work) -> LockedConvention:
         rulebook_id=new_id("rbk"),
     )
     # During an upgrade, processes of earlier releases keep their responses until `revision` changes.
-    locked = await work.one("""
+    locked = await tx.one("""
         UPDATE convention SET revision = revision + 1 RETURNING id, rulebook_id
         """)
-    await work.read_clock()
+    await tx.read_clock()
     return from_row(LockedConvention, locked)
 
 
 _ALL = select(versions).order_by(versions.c.number)
 
 
-async def all_versions(reading: Reading) -> list[Version]:
+async def all_versions(db: Reader) -> list[Version]:
     """All versions, oldest first."""
-    return [from_row(Version, row) for row in await reading.rows(_ALL)]
+    return [from_row(Version, row) for row in await db.rows(_ALL)]
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,9 +114,9 @@ _FOUND = select(
 ).order_by(versions.c.number)
 
 
-async def find_text(reading: Reading, on: date | None, number: int | None) -> FoundText | None:
+async def find_text(db: Reader, on: date | None, number: int | None) -> FoundText | None:
     """The text of version ``number``, or else of the day ``on`` (None: today, or version 1 before any is in force)."""
-    rows = await reading.rows(_FOUND, on=on, number=number)
+    rows = await db.rows(_FOUND, on=on, number=number)
     shown = next((from_row(Version, row) for row in rows if row.text is not None), None)
     if shown is None:
         return None
@@ -126,82 +126,82 @@ async def find_text(reading: Reading, on: date | None, number: int | None) -> Fo
 _ONE = select(versions).where(versions.c.number == bindparam("number"))
 
 
-async def get_version(reading: Reading, number: int) -> Version:
+async def get_version(db: Reader, number: int) -> Version:
     """One version. Raises VersionUnknown."""
-    row = await reading.row(_ONE, number=number)
+    row = await db.row(_ONE, number=number)
     if row is None:
         raise VersionUnknown
     return from_row(Version, row)
 
 
-async def get_version_in_force(reading: Reading, on: date | None = None) -> Version:
+async def get_version_in_force(db: Reader, on: date | None = None) -> Version:
     """The version in force on a day, by default today. Raises NotYetInForce."""
-    row = await reading.row(_IN_FORCE, on=on)
+    row = await db.row(_IN_FORCE, on=on)
     if row is None:
         raise NotYetInForce
     return from_row(Version, row)
 
 
-async def get_latest_version(reading: Reading) -> Version:
+async def get_latest_version(db: Reader) -> Version:
     """The last published version, even if it is not in force yet. Raises ConventionNotImported."""
-    row = await reading.row(_LATEST)
+    row = await db.row(_LATEST)
     if row is None:
         raise ConventionNotImported
     return from_row(Version, row)
 
 
-async def get_base(reading: Reading) -> Base:
+async def get_base(db: Reader) -> Base:
     """The latest version and the newest rulebook, on which a proposal must be based. Raises ConventionNotImported."""
-    latest = await get_latest_version(reading)
-    return Base(latest.number, latest.text, await newest_rulebook(reading))
+    latest = await get_latest_version(db)
+    return Base(latest.number, latest.text, await newest_rulebook(db))
 
 
-async def rulebooks_after(reading: Reading, version: int) -> list[tuple[Rulebook, datetime]]:
+async def rulebooks_after(db: Reader, version: int) -> list[tuple[Rulebook, datetime]]:
     """The later versions of the rulebook, each with the moment from which it applies, the newest first."""
-    rows = await reading.rows(
+    rows = await db.rows(
         "SELECT version, in_force_at FROM rulebooks WHERE version > :version ORDER BY version DESC",
         version=version,
     )
-    return [(await get_rulebook(reading, row.version), row.in_force_at) for row in rows]
+    return [(await get_rulebook(db, row.version), row.in_force_at) for row in rows]
 
 
-async def get_rulebook(reading: Reading, version: int) -> Rulebook:
+async def get_rulebook(db: Reader, version: int) -> Rulebook:
     """One version of the rulebook. Raises VersionUnknown."""
-    rulebook = await find_rulebook(reading, version)
+    rulebook = await find_rulebook(db, version)
     if rulebook is None:
         raise VersionUnknown
     return rulebook
 
 
-async def save_version(work: Work, *changed: Version) -> None:
+async def save_version(tx: Transaction, *changed: Version) -> None:
     """Insert or update versions. Lock the convention first."""
-    await work.save(versions, *(to_row(versions, version) for version in changed))
+    await tx.save(versions, *(to_row(versions, version) for version in changed))
 
 
-async def last_translation(work: Work) -> int:
+async def last_translation(tx: Transaction) -> int:
     """The number of the last change of a translation, or 0. Lock the convention first."""
-    return await work.value("SELECT max(number) FROM translations") or 0
+    return await tx.value("SELECT max(number) FROM translations") or 0
 
 
-async def save_translation(work: Work, translation: Translation) -> None:
+async def save_translation(tx: Transaction, translation: Translation) -> None:
     """Store a change of a translation."""
-    await work.save(translations, to_row(translations, translation))
+    await tx.save(translations, to_row(translations, translation))
 
 
-async def was_announced(work: Work, occasion: str) -> bool:
+async def was_announced(tx: Transaction, occasion: str) -> bool:
     """True if there was an event about ``occasion``."""
     return bool(
-        await work.value(
+        await tx.value(
             "SELECT true FROM announcement_counts WHERE aggregate_id = :occasion", occasion=occasion
         )
     )
 
 
-async def undescribed(work: Work) -> list[int]:
+async def undescribed(tx: Transaction) -> list[int]:
     """The versions that one of the first releases has published, before an upgrade or after the way back."""
     types = {"described": ConventionDescribed.type, "promulgated": ConventionPromulgated.type}
     # Both events are retained. A description stands directly before the last promulgation of its version, or after it.
-    rows = await work.rows(
+    rows = await tx.rows(
         """
         WITH said AS (
             SELECT type, sequence, CAST(CAST(body AS jsonb) -> 'data' ->> 'version' AS integer) AS number
@@ -218,26 +218,26 @@ async def undescribed(work: Work) -> list[int]:
     return [row.number for row in rows]
 
 
-async def set_reminder(work: Work, number: int, at: datetime | None) -> None:
+async def set_reminder(tx: Transaction, number: int, at: datetime | None) -> None:
     """Store when members hear that a version has come into force. Lock the convention first."""
-    await work.run(
+    await tx.run(
         "UPDATE versions SET remind_at = :at WHERE number = :version", version=number, at=at
     )
 
 
-async def to_remind(work: Work) -> list[tuple[int, date]]:
+async def to_remind(tx: Transaction) -> list[tuple[int, date]]:
     """The ``number`` and ``in_force_on`` of the versions whose reminder is due."""
     return [
         (row.number, row.in_force_on)
-        for row in await work.rows(
+        for row in await tx.rows(
             "SELECT number, in_force_on FROM versions WHERE remind_at <= :now ORDER BY number"
         )
     ]
 
 
-async def next_reminder(work: Work) -> datetime | None:
+async def next_reminder(tx: Transaction) -> datetime | None:
     """The instant at which the next reminder is due, or None."""
-    instant: datetime | None = await work.value(
+    instant: datetime | None = await tx.value(
         "SELECT min(remind_at) FROM versions WHERE remind_at > :now"
     )
     return instant
@@ -287,17 +287,17 @@ def listed(*, of_provision: bool) -> Select[Any]:
 _INTERPRETATION = _INTERPRETATIONS.where(interpretations.c.id == bindparam("id"))
 
 
-async def read_interpretation(reading: Reading, interpretation_id: str) -> Row[Any]:
+async def read_interpretation(db: Reader, interpretation_id: str) -> Row[Any]:
     """The row of one interpretation, with ``stale_since``. Raises NotFound."""
-    row = await reading.row(_INTERPRETATION, id=interpretation_id)
+    row = await db.row(_INTERPRETATION, id=interpretation_id)
     if row is None:
         raise NotFound
     return row
 
 
-async def get_interpretation(reading: Reading, interpretation_id: str) -> Interpretation:
+async def get_interpretation(db: Reader, interpretation_id: str) -> Interpretation:
     """One interpretation. Raises NotFound."""
-    return from_row(Interpretation, await read_interpretation(reading, interpretation_id))
+    return from_row(Interpretation, await read_interpretation(db, interpretation_id))
 
 
 _later = interpretations.alias("later")
@@ -312,19 +312,19 @@ _HOLDING = _INTERPRETATIONS.where(
 ).order_by(interpretations.c.number)
 
 
-async def holding_interpretations(reading: Reading) -> Sequence[Row[Any]]:
+async def holding_interpretations(db: Reader) -> Sequence[Row[Any]]:
     """The rows of all interpretations that are valid now or will be.
 
     A superseded interpretation is valid until the new one takes effect.
     """
-    return await reading.rows(_HOLDING)
+    return await db.rows(_HOLDING)
 
 
-async def last_number(work: Work) -> int:
+async def last_number(tx: Transaction) -> int:
     """The number of the last interpretation, or 0. Lock the convention first."""
-    return await work.value("SELECT max(number) FROM interpretations") or 0
+    return await tx.value("SELECT max(number) FROM interpretations") or 0
 
 
-async def save_interpretation(work: Work, interpretation: Interpretation) -> None:
+async def save_interpretation(tx: Transaction, interpretation: Interpretation) -> None:
     """Insert or update an interpretation."""
-    await work.save(interpretations, to_row(interpretations, interpretation))
+    await tx.save(interpretations, to_row(interpretations, interpretation))

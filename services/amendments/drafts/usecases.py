@@ -11,67 +11,77 @@ from services.amendments.proposals.domain.entry import Meeting
 from services.amendments.proposals.domain.proposal import Proposal
 from services.amendments.proposals.usecases.entries import enter_change
 from services.amendments.proposals.usecases.proposals import check_first_day, submit_proposal
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, subject_of
 from shared.kernel.ids import ID_DIGITS
 from shared.kernel.versions import Expected
 
 
-async def draft_proposal(work: Work, actor: Actor, base_version: int, draft: Draft) -> str:
+async def draft_proposal(tx: Transaction, actor: Actor, base_version: int, draft: Draft) -> str:
     """Keep a new draft for the caller's unit or for the organ, and return its id. Raises BaseOutdated and ChangesNotApplicable."""
-    id, content = _secret_id(), await _fitted(work, base_version, draft)
+    id, content = _secret_id(), await _fitted(tx, base_version, draft)
     await store.save_draft(
-        work, ProposalDraft(id, subject_of(actor), actor.member_id, base_version, content, work.now)
+        tx, ProposalDraft(id, subject_of(actor), actor.member_id, base_version, content, tx.now)
     )
     return id
 
 
 async def change_draft(
-    work: Work, draft_id: str, actor: Actor, base_version: int, draft: Draft, *, expected: Expected
+    tx: Transaction,
+    draft_id: str,
+    actor: Actor,
+    base_version: int,
+    draft: Draft,
+    *,
+    expected: Expected,
 ) -> None:
     """Replace the content of a draft. Raises DraftSubmitted, BaseOutdated and ChangesNotApplicable."""
-    kept = await _lock_own(work, draft_id, actor)
-    expected.check(kept.version)
-    kept.base_version, kept.draft = base_version, await _fitted(work, base_version, draft)
-    await _save_changed(work, kept)
+    stored = await _lock_own(tx, draft_id, actor)
+    expected.check(stored.version)
+    stored.base_version, stored.draft = base_version, await _fitted(tx, base_version, draft)
+    await _save_changed(tx, stored)
 
 
-async def submit_draft(work: Work, draft_id: str, actor: Actor, expected: Expected) -> Proposal:
+async def submit_draft(
+    tx: Transaction, draft_id: str, actor: Actor, expected: Expected
+) -> Proposal:
     """Make a proposal of a draft. Raises DraftSubmitted, BaseOutdated, ChangesNotApplicable and AnnexNumberTaken."""
-    kept = await _lock_own(work, draft_id, actor)
-    expected.check(kept.version)
-    await convention.lock_convention(work)
-    kept.draft = await _fitted(work, kept.base_version, kept.draft)
-    proposal = await submit_proposal(work, actor, kept.base_version, kept.draft)
-    kept.proposal_id = proposal.id
-    await _save_changed(work, kept)
+    stored = await _lock_own(tx, draft_id, actor)
+    expected.check(stored.version)
+    await convention.lock_convention(tx)
+    stored.draft = await _fitted(tx, stored.base_version, stored.draft)
+    proposal = await submit_proposal(tx, actor, stored.base_version, stored.draft)
+    stored.proposal_id = proposal.id
+    await _save_changed(tx, stored)
     return proposal
 
 
-async def enter_draft(work: Work, draft_id: str, actor: Actor, meeting: Meeting | None) -> Proposal:
+async def enter_draft(
+    tx: Transaction, draft_id: str, actor: Actor, meeting: Meeting | None
+) -> Proposal:
     """Enter a draft of the organ without a ballot. Raises DraftSubmitted and the refusals of ``enter_change``."""
-    kept = await _lock_own(work, draft_id, actor)
-    await convention.lock_convention(work)
-    kept.draft = await _fitted(work, kept.base_version, kept.draft)
-    proposal = await enter_change(work, actor, kept.base_version, kept.draft, meeting)
-    kept.proposal_id = proposal.id
-    await _save_changed(work, kept)
+    stored = await _lock_own(tx, draft_id, actor)
+    await convention.lock_convention(tx)
+    stored.draft = await _fitted(tx, stored.base_version, stored.draft)
+    proposal = await enter_change(tx, actor, stored.base_version, stored.draft, meeting)
+    stored.proposal_id = proposal.id
+    await _save_changed(tx, stored)
     return proposal
 
 
-async def discard_draft(work: Work, draft_id: str, actor: Actor) -> None:
+async def discard_draft(tx: Transaction, draft_id: str, actor: Actor) -> None:
     """Delete a draft. Raises DraftSubmitted."""
-    await _lock_own(work, draft_id, actor)
-    await store.delete_draft(work, draft_id)
+    await _lock_own(tx, draft_id, actor)
+    await store.delete_draft(tx, draft_id)
 
 
-async def replace_address(work: Work, draft_id: str, actor: Actor) -> str:
+async def replace_address(tx: Transaction, draft_id: str, actor: Actor) -> str:
     """Give a draft a new id, and return it. Raises DraftSubmitted."""
-    kept = await _lock_own(work, draft_id, actor)
-    await store.delete_draft(work, draft_id)
-    kept.id = _secret_id()
-    await _save_changed(work, kept)
-    return kept.id
+    stored = await _lock_own(tx, draft_id, actor)
+    await store.delete_draft(tx, draft_id)
+    stored.id = _secret_id()
+    await _save_changed(tx, stored)
+    return stored.id
 
 
 def _secret_id() -> str:
@@ -79,19 +89,19 @@ def _secret_id() -> str:
     return f"pdr_{secrets.token_hex(ID_DIGITS // 2)}"
 
 
-async def _lock_own(work: Work, draft_id: str, actor: Actor) -> ProposalDraft:
-    kept = await store.lock_draft(work, draft_id)
-    kept.check_open_to(actor)
-    return kept
+async def _lock_own(tx: Transaction, draft_id: str, actor: Actor) -> ProposalDraft:
+    stored = await store.lock_draft(tx, draft_id)
+    stored.check_open_to(actor)
+    return stored
 
 
-async def _fitted(work: Work, base_version: int, draft: Draft) -> Draft:
-    base = await convention.get_base(work)
-    await check_first_day(work, draft)
-    annexes = await store.proposed_annexes(work)
+async def _fitted(tx: Transaction, base_version: int, draft: Draft) -> Draft:
+    base = await convention.get_base(tx)
+    await check_first_day(tx, draft)
+    annexes = await store.proposed_annexes(tx)
     return await asyncio.to_thread(fitted, draft, base_version, base, annexes)
 
 
-async def _save_changed(work: Work, kept: ProposalDraft) -> None:
-    kept.version, kept.updated_at = kept.version + 1, work.now
-    await store.save_draft(work, kept)
+async def _save_changed(tx: Transaction, stored: ProposalDraft) -> None:
+    stored.version, stored.updated_at = stored.version + 1, tx.now
+    await store.save_draft(tx, stored)

@@ -8,7 +8,7 @@ from services.amendments.founding.domain.founding import Founding
 from services.amendments.founding.domain.lifecycle import FoundingAction, FoundingStatus
 from services.amendments.founding.tables import foundings
 from shared.db.rows import from_row, to_row
-from shared.db.transaction import Reading, Work
+from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Role
 from shared.kernel.agenda import Due
 from shared.kernel.errors import NotFound
@@ -17,15 +17,15 @@ from shared.kernel.terms import end_of
 _FOUNDING = select(foundings)
 
 
-async def find_founding(reading: Reading) -> Founding | None:
+async def find_founding(db: Reader) -> Founding | None:
     """The founding, or None if its units have not been named yet."""
-    row = await reading.row(_FOUNDING)
+    row = await db.row(_FOUNDING)
     return None if row is None else from_row(Founding, row)
 
 
-async def get_founding(reading: Reading) -> Founding:
+async def get_founding(db: Reader) -> Founding:
     """The founding. Raises NotFound."""
-    founding = await find_founding(reading)
+    founding = await find_founding(db)
     if founding is None:
         raise NotFound
     return founding
@@ -34,38 +34,38 @@ async def get_founding(reading: Reading) -> Founding:
 _LOCKED = select(foundings).with_for_update()
 
 
-async def lock_founding(work: Work) -> Founding:
+async def lock_founding(tx: Transaction) -> Founding:
     """Lock the founding and return it. Raises NotFound."""
-    row = await work.row(_LOCKED)
+    row = await tx.row(_LOCKED)
     if row is None:
         raise NotFound
     return from_row(Founding, row)
 
 
-async def save_founding(work: Work, founding: Founding) -> None:
+async def save_founding(tx: Transaction, founding: Founding) -> None:
     """Insert or update the founding."""
-    await work.save(foundings, to_row(foundings, founding))
+    await tx.save(foundings, to_row(foundings, founding))
 
 
-async def next_publication(work: Work) -> datetime | None:
+async def next_publication(tx: Transaction) -> datetime | None:
     """When the signed text is published by itself, or None."""
-    day = await work.value("SELECT publish_by FROM foundings WHERE status = 'valid'")
-    return None if day is None else end_of(day, work.zone)
+    day = await tx.value("SELECT publish_by FROM foundings WHERE status = 'valid'")
+    return None if day is None else end_of(day, tx.zone)
 
 
 _VALID = select(foundings).where(foundings.c.status == FoundingStatus.VALID)
 
 
-async def publication_due(reading: Reading, actor: Actor) -> list[Due]:
+async def publication_due(db: Reader, actor: Actor) -> list[Due]:
     """For the agenda: the publication of a convention that all units have signed."""
-    row = await reading.row(_VALID)
+    row = await db.row(_VALID)
     if row is None:
         return []
     due = Due(
         path="founding",
         title_zh=None,
         basis=row.basis,
-        ends_at=end_of(row.publish_by, reading.zone),
+        ends_at=end_of(row.publish_by, db.zone),
         binds=(Role.SECRETARY,),
         is_mine=actor.has(Role.SECRETARY),
         then=FoundingAction.PUBLICATION,

@@ -10,16 +10,16 @@ from services.amendments.convention.errors import ConventionNotImported, Version
 from services.amendments.convention.usecases import publish_version
 from services.amendments.founding import store
 from services.amendments.founding.domain.founding import MOST_UNITS, Founding, InitiatingUnit, begin
-from services.amendments.founding.domain.founding_letters import (
-    Letter,
-    letters_about_list,
-    letters_about_text,
+from services.amendments.founding.domain.founding_emails import (
+    Email,
+    emails_about_list,
+    emails_about_text,
 )
 from services.amendments.founding.domain.founding_list import listed_units
 from services.amendments.founding.errors import AlreadyValid, TextChanged
 from shared.contracts import amendments as events
 from shared.contracts.amendments import SignatoryAddressed
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Issuer, Subject
 from shared.kernel.ids import new_id
 from shared.kernel.rulebook import Rulebook
@@ -28,116 +28,118 @@ FIRST = 1
 
 
 async def name_initiating_units(
-    work: Work, units: Sequence[InitiatingUnit], table: str | None, issuer: Issuer
+    tx: Transaction, units: Sequence[InitiatingUnit], table: str | None, issuer: Issuer
 ) -> Founding:
     """Name the units that found the convention, one by one or in a ``table``. They can be named again until all have signed.
 
     Raises ConventionNotImported, AlreadyValid, ListNotAcceptable, SectorUnknown and FoundingBegun.
     """
-    locked = await convention.lock_convention(work)
+    locked = await convention.lock_convention(tx)
     try:
-        version = await convention.get_version(work, FIRST)
+        version = await convention.get_version(tx, FIRST)
     except VersionUnknown:
         raise ConventionNotImported from None
     if version.in_force_on is not None:
         raise AlreadyValid
-    rulebook = await convention.get_rulebook(work, version.rulebook_version)
+    rulebook = await convention.get_rulebook(tx, version.rulebook_version)
     for number, unit in enumerate(units):
         rulebook.check_sectors(unit.sectors, f"/units/{number}/sectors")
     if table or not units:
         free = MOST_UNITS - len(units)
         listed = await asyncio.to_thread(listed_units, table or "", rulebook.sectors, issuer, free)
         units = [*units, *listed]
-    founding = begin(version.text.digest, units, work.now)
-    earlier = await store.find_founding(work)
+    founding = begin(version.text.digest, units, tx.now)
+    earlier = await store.find_founding(tx)
     if earlier is not None:
         founding.replace_earlier(earlier)
-    if founding.complete(rulebook, work.now, work.today):
-        await work.announce(_founded(locked.id, founding))
-    await store.save_founding(work, founding)
-    await _send(work, founding, letters_about_list(earlier.units if earlier else (), founding))
+    if founding.complete(rulebook, tx.now, tx.today):
+        await tx.publish(_founded(locked.id, founding))
+    await store.save_founding(tx, founding)
+    await _send(tx, founding, emails_about_list(earlier.units if earlier else (), founding))
     return founding
 
 
-async def follow_text(work: Work, founding: Founding, version: Version, rulebook: Rulebook) -> None:
+async def follow_text(
+    tx: Transaction, founding: Founding, version: Version, rulebook: Rulebook
+) -> None:
     """Ask for new signatures if ``version`` has another text or other rules. Call it before ``version`` is saved."""
-    signed = await convention.get_version(work, FIRST)
+    signed = await convention.get_version(tx, FIRST)
     if (signed.text.digest, signed.rulebook_version) != (version.text.digest, rulebook.version):
-        founding.change_text(version.text.digest, rulebook, work.now)
-        await store.save_founding(work, founding)
-        await _send(work, founding, letters_about_text(founding))
+        founding.change_text(version.text.digest, rulebook, tx.now)
+        await store.save_founding(tx, founding)
+        await _send(tx, founding, emails_about_text(founding))
 
 
 async def sign_convention(
-    work: Work, subject: Subject, text_digest: str | None, rulebook_version: int | None
+    tx: Transaction, subject: Subject, text_digest: str | None, rulebook_version: int | None
 ) -> Founding:
     """Sign for the units that ``subject`` represents. The last signature makes the convention valid.
 
     ``text_digest``, ``rulebook_version``: what ``subject`` has read, None if it does not say. Raises TextChanged.
     """
-    locked = await convention.lock_convention(work)
-    founding = await store.lock_founding(work)
-    version = await convention.get_version(work, FIRST)
-    rulebook = await convention.get_rulebook(work, version.rulebook_version)
-    is_valid = founding.sign(subject, rulebook=rulebook, now=work.now, today=work.today)
+    locked = await convention.lock_convention(tx)
+    founding = await store.lock_founding(tx)
+    version = await convention.get_version(tx, FIRST)
+    rulebook = await convention.get_rulebook(tx, version.rulebook_version)
+    is_valid = founding.sign(subject, rulebook=rulebook, now=tx.now, today=tx.today)
     if text_digest not in (None, version.text.digest) or rulebook_version not in (
         None,
         rulebook.version,
     ):
         raise TextChanged
-    await store.save_founding(work, founding)
+    await store.save_founding(tx, founding)
     if is_valid:
-        await work.announce(_founded(locked.id, founding))
+        await tx.publish(_founded(locked.id, founding))
     return founding
 
 
-async def publish_convention(work: Work) -> Founding:
+async def publish_convention(tx: Transaction) -> Founding:
     """Publish the signed text. It is in force from today on (Art. 31)."""
-    await convention.lock_convention(work)
-    founding = await store.lock_founding(work)
-    founding.publish(work.now, work.today)
-    await store.save_founding(work, founding)
+    await convention.lock_convention(tx)
+    founding = await store.lock_founding(tx)
+    founding.publish(tx.now, tx.today)
+    await store.save_founding(tx, founding)
     version = replace(
-        await convention.get_version(work, FIRST),
+        await convention.get_version(tx, FIRST),
         valid_on=founding.valid_on,
-        in_force_on=work.today,
-        promulgated_at=work.now,
+        in_force_on=tx.today,
+        promulgated_at=tx.now,
     )
-    await publish_version(work, version, "founding")
+    await publish_version(tx, version, "founding")
     return founding
 
 
-async def publish_when_due(work: Work) -> int:
+async def publish_when_due(tx: Transaction) -> int:
     """Publish the signed text if no secretary has done so by the last day. Returns the number of texts, 0 or 1."""
-    if not await _is_due(work):
+    if not await _is_due(tx):
         return 0
-    await convention.lock_convention(work)
-    if not await _is_due(work):  # a secretary or another process was faster
+    await convention.lock_convention(tx)
+    if not await _is_due(tx):  # a secretary or another process was faster
         return 0
-    await publish_convention(work)
+    await publish_convention(tx)
     return 1
 
 
-async def _is_due(work: Work) -> bool:
-    due_at = await store.next_publication(work)
-    return due_at is not None and due_at <= work.now
+async def _is_due(tx: Transaction) -> bool:
+    due_at = await store.next_publication(tx)
+    return due_at is not None and due_at <= tx.now
 
 
-async def _send(work: Work, founding: Founding, letters: Iterable[Letter]) -> None:
-    await work.announce(
+async def _send(tx: Transaction, founding: Founding, emails: Iterable[Email]) -> None:
+    await tx.publish(
         *(
             SignatoryAddressed(
                 letter_id=new_id("ltr"),
-                reason=letter.reason,
-                email=letter.address,
-                legal_name_zh=str(letter.unit.particulars["legal_name_zh"]),
-                legal_name_en=str(letter.unit.particulars["legal_name_en"]),
+                reason=email.reason,
+                email=email.address,
+                legal_name_zh=str(email.unit.particulars["legal_name_zh"]),
+                legal_name_en=str(email.unit.particulars["legal_name_en"]),
                 units_count=len(founding.units),
-                dropped=letter.dropped,
-                entered=letter.entered,
+                dropped=email.dropped,
+                entered=email.entered,
                 is_valid=founding.valid_at is not None,
             )
-            for letter in letters
+            for email in emails
         )
     )
 

@@ -8,6 +8,7 @@ from fastapi import APIRouter, Depends, Query, Request, Response
 from fastapi.responses import StreamingResponse
 from pydantic import Field
 
+from services.amendments.context import AmendmentsContext, CurrentContext
 from services.amendments.convention.domain.changes import apply
 from services.amendments.convention.errors import (
     BackDated,
@@ -18,7 +19,6 @@ from services.amendments.convention.errors import (
 from services.amendments.convention.schemas.parts import PROPOSAL_ID
 from services.amendments.convention.schemas.texts import RedlineOut
 from services.amendments.convention.store import get_version
-from services.amendments.desk import AmendmentsDesk, CurrentDesk
 from services.amendments.proposals.domain.allowed_actions import Standing
 from services.amendments.proposals.domain.entry_record import entry_record
 from services.amendments.proposals.domain.lifecycle import ProposalAction, ProposalStatus
@@ -70,7 +70,7 @@ from shared.http.dependencies import CurrentActor, id_path
 from shared.http.etags import IfMatch, RequiredIfMatch
 from shared.http.group_commit import BatchAccess, GroupCommits, mandates_in_batch
 from shared.http.paging import CurrentPager, Page
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.http.views import LONG_AGO, URL, SubjectOut, View, shown
 from shared.http.withheld import WithheldOut, leads_to
 from shared.kernel.actor import READS_ALL, Former, Role, Scope, subject_of
@@ -84,7 +84,7 @@ READERS = Access(
 )
 
 
-class ProposalsDesk(AmendmentsDesk):
+class ProposalsContext(AmendmentsContext):
     """Shows proposals. One becomes public when its ballot is counted."""
 
     @property
@@ -96,7 +96,7 @@ class ProposalsDesk(AmendmentsDesk):
     async def row(self, proposal_id: str) -> Any:
         """The row of a proposal. Raises NotFound, also if the caller may not see the proposal."""
         decided = not self.sees_all
-        row = await views.read_proposal(self.reading, self.actor, proposal_id, decided=decided)
+        row = await views.read_proposal(self.db, self.actor, proposal_id, decided=decided)
         if row is None:
             raise NotFound
         return row
@@ -118,19 +118,19 @@ class ProposalsDesk(AmendmentsDesk):
         standing, status = from_row(Standing, row), proposal.status_at(row.now)
         actions = standing.open_to(self.actor, proposal, status)
         if ProposalAction.EXTENSION in actions:
-            rulebook = await find_rulebook(self.reading, proposal.rule.basis.rulebook_version)
-            if rulebook and not proposal.can_be_extended(rulebook, self.reading.zone):
+            rulebook = await find_rulebook(self.db, proposal.rule.basis.rulebook_version)
+            if rulebook and not proposal.can_be_extended(rulebook, self.db.zone):
                 actions.remove(ProposalAction.EXTENSION)
         acts_for_unit = self.actor.member_id is not None and not self.actor.only_reads
         if acts_for_unit and proposal.takes_objections(row.now):
             actions.append("objection-retraction" if row.objects else "objection")
-        shown = ProposalOut.of(proposal, row, actions, self.url, self.reading.zone)
+        shown = ProposalOut.of(proposal, row, actions, self.url, self.db.zone)
         withheld = standing.withheld_from(self.actor, proposal, status)
         shown.withheld_actions = WithheldOut.all_of(withheld)
         return shown
 
 
-CurrentProposalsDesk = Annotated[ProposalsDesk, Depends(ProposalsDesk.of_request)]
+CurrentProposalsContext = Annotated[ProposalsContext, Depends(ProposalsContext.of_request)]
 
 PROPOSING, VOTING, READING = "Propose amendments", "Vote", "Read proposals"
 EVERYONE = Access(public=True, scope=Scope.VOTE, systems=True)
@@ -141,9 +141,9 @@ SECRETARY = role(Role.SECRETARY, seen_by=READERS)
 OFFICER = role(Role.BALLOT_OFFICER, seen_by=READERS)
 
 router = APIRouter(
-    prefix="/v1/proposals", dependencies=[Depends(LARGE_JSON)], route_class=WorkRoute
+    prefix="/v1/proposals", dependencies=[Depends(LARGE_JSON)], route_class=ServiceRoute
 )
-votes_router = APIRouter(prefix="/v1/proposals", route_class=WorkRoute)
+votes_router = APIRouter(prefix="/v1/proposals", route_class=ServiceRoute)
 
 ProposalId = Annotated[str, id_path("prp")]
 
@@ -171,23 +171,21 @@ async def _database(request: Request) -> Database:
     etag=True,
     location=True,
 )
-async def submit_proposal(body: SubmitProposal, desk: CurrentProposalsDesk) -> ProposalOut:
+async def submit_proposal(body: SubmitProposal, ctx: CurrentProposalsContext) -> ProposalOut:
     """The secretary proposes for the organ, a representative for a member.
 
     A member's proposal needs supporters: by default, one tenth of all members for an amendment, and one member for an annex.
     As soon as there are enough, the ballot is called. The content of a proposal cannot be changed after its submission.
     To read it and show it to others first, use `POST /v1/proposal-drafts`.
     """
-    proposal = await proposals.submit_proposal(
-        desk.work, desk.actor, body.base_version, body.draft()
-    )
-    return await desk.proposal(proposal.id, created=True)
+    proposal = await proposals.submit_proposal(ctx.tx, ctx.actor, body.base_version, body.draft())
+    return await ctx.proposal(proposal.id, created=True)
 
 
 @router.get("", dependencies=[Depends(EVERYONE)], summary="Proposals", tags=[READING])
 @declares(MemberNotNamed)
 async def list_proposals(
-    desk: CurrentProposalsDesk,
+    ctx: CurrentProposalsContext,
     pager: CurrentPager,
     status: Annotated[
         ProposalStatus | None, Query(description="Only proposals with this status.")
@@ -198,28 +196,28 @@ async def list_proposals(
     ] = False,
 ) -> Page[ProposalOut]:
     """Newest first. Members, the organ and the authority see all proposals, others only those with a counted ballot."""
-    if open_to_me and desk.actor.must_choose:
+    if open_to_me and ctx.actor.must_choose:
         raise MemberNotNamed
     given: dict[str, Any] = {"status": status.value} if status else {}
     rows = await pager.page(
-        desk.reading,
+        ctx.db,
         views.proposals_shown(
-            decided=not desk.sees_all, status=status is not None, open_to_me=open_to_me
+            decided=not ctx.sees_all, status=status is not None, open_to_me=open_to_me
         ),
         lambda row: row,
-        **views.caller(desk.actor),
+        **views.caller(ctx.actor),
         **given,
     )
-    return await desk.proposals(rows)
+    return await ctx.proposals(rows)
 
 
 @router.get(
     "/{proposal_id}", dependencies=[Depends(EVERYONE)], summary="A proposal", tags=[READING]
 )
 @declares(NotFound)
-async def read_proposal(proposal_id: ProposalId, desk: CurrentProposalsDesk) -> ProposalOut:
+async def read_proposal(proposal_id: ProposalId, ctx: CurrentProposalsContext) -> ProposalOut:
     """The proposal with its ballot. Nothing about the votes is shown before the ballot closes."""
-    return await desk.proposal(proposal_id)
+    return await ctx.proposal(proposal_id)
 
 
 @router.get(
@@ -229,10 +227,12 @@ async def read_proposal(proposal_id: ProposalId, desk: CurrentProposalsDesk) -> 
     tags=[READING],
 )
 @declares(NotFound)
-async def read_proposal_redline(proposal_id: ProposalId, desk: CurrentProposalsDesk) -> RedlineOut:
+async def read_proposal_redline(
+    proposal_id: ProposalId, ctx: CurrentProposalsContext
+) -> RedlineOut:
     """The proposed text compared with the version on which the proposal is based."""
-    proposal = from_row(Proposal, await desk.row(proposal_id))
-    base = (await get_version(desk.reading, proposal.base_version)).text
+    proposal = from_row(Proposal, await ctx.row(proposal_id))
+    base = (await get_version(ctx.db, proposal.base_version)).text
     return await RedlineOut.of(base, await asyncio.to_thread(apply, base, proposal.draft.changes))
 
 
@@ -243,22 +243,22 @@ async def read_proposal_redline(proposal_id: ProposalId, desk: CurrentProposalsD
     tags=[READING],
 )
 async def list_collisions(
-    proposal_id: ProposalId, desk: CurrentProposalsDesk, pager: CurrentPager
+    proposal_id: ProposalId, ctx: CurrentProposalsContext, pager: CurrentPager
 ) -> Page[ProposalOut]:
     """Members can vote on all of these proposals. The one with the most votes becomes law and ends the others. With equal votes,
     that is the one that was proposed first. No ballot opens on a paragraph that an adopted amendment is about to change.
 
     Proposals that change different paragraphs of a provision, or insert provisions under the same number, all become law.
     """
-    rivals = await rivals_of(desk.reading, from_row(Proposal, await desk.row(proposal_id)))
+    rivals = await rivals_of(ctx.db, from_row(Proposal, await ctx.row(proposal_id)))
     rows = await pager.page(
-        desk.reading,
+        ctx.db,
         views.proposals_shown(decided=False, among=True),
         lambda row: row,
-        **views.caller(desk.actor),
+        **views.caller(ctx.actor),
         ids=[rival.id for rival in rivals],
     )
-    return await desk.proposals(rows)
+    return await ctx.proposals(rows)
 
 
 @router.get(
@@ -268,13 +268,11 @@ async def list_collisions(
     tags=[READING],
 )
 async def list_supporters(
-    proposal_id: ProposalId, desk: CurrentProposalsDesk, pager: CurrentPager
+    proposal_id: ProposalId, ctx: CurrentProposalsContext, pager: CurrentPager
 ) -> Page[SupporterOut]:
     """In the order in which they declared their support."""
-    await get_proposal(desk.reading, proposal_id)
-    return await pager.page(
-        desk.reading, views.SUPPORTERS_SHOWN, SupporterOut.from_row, id=proposal_id
-    )
+    await get_proposal(ctx.db, proposal_id)
+    return await pager.page(ctx.db, views.SUPPORTERS_SHOWN, SupporterOut.from_row, id=proposal_id)
 
 
 @router.put(
@@ -284,10 +282,10 @@ async def list_supporters(
     tags=[PROPOSING],
 )
 @declares(NotAllowedNow, etag=True)
-async def support_proposal(proposal_id: ProposalId, desk: CurrentProposalsDesk) -> ProposalOut:
+async def support_proposal(proposal_id: ProposalId, ctx: CurrentProposalsContext) -> ProposalOut:
     """You support the proposal for your unit. As soon as there are enough supporters, the ballot is called."""
-    await proposals.support_proposal(desk.work, proposal_id, desk.actor)
-    return await desk.proposal(proposal_id)
+    await proposals.support_proposal(ctx.tx, proposal_id, ctx.actor)
+    return await ctx.proposal(proposal_id)
 
 
 @router.delete(
@@ -297,10 +295,10 @@ async def support_proposal(proposal_id: ProposalId, desk: CurrentProposalsDesk) 
     tags=[PROPOSING],
 )
 @declares(NotAllowedNow, NotSupporting, etag=True)
-async def retract_support(proposal_id: ProposalId, desk: CurrentProposalsDesk) -> ProposalOut:
+async def retract_support(proposal_id: ProposalId, ctx: CurrentProposalsContext) -> ProposalOut:
     """Possible until the ballot is called. If no supporter is left, the proposal is `withdrawn` for good."""
-    await proposals.retract_support(desk.work, proposal_id, desk.actor)
-    return await desk.proposal(proposal_id)
+    await proposals.retract_support(ctx.tx, proposal_id, ctx.actor)
+    return await ctx.proposal(proposal_id)
 
 
 @router.post(
@@ -311,11 +309,11 @@ async def retract_support(proposal_id: ProposalId, desk: CurrentProposalsDesk) -
 )
 @declares(NotAllowedNow, NotTheOrgansProposal, etag=True)
 async def withdraw_proposal(
-    proposal_id: ProposalId, expected: IfMatch, desk: CurrentProposalsDesk
+    proposal_id: ProposalId, expected: IfMatch, ctx: CurrentProposalsContext
 ) -> ProposalOut:
     """Possible until the ballot opens."""
-    await proposals.withdraw_proposal(desk.work, proposal_id, expected)
-    return await desk.proposal(proposal_id)
+    await proposals.withdraw_proposal(ctx.tx, proposal_id, expected)
+    return await ctx.proposal(proposal_id)
 
 
 @router.post(
@@ -325,10 +323,10 @@ async def withdraw_proposal(
     tags=[PROPOSING],
 )
 @declares(NotAllowedNow, NotYourProposal, etag=True)
-async def abandon_proposal(proposal_id: ProposalId, desk: CurrentProposalsDesk) -> ProposalOut:
+async def abandon_proposal(proposal_id: ProposalId, ctx: CurrentProposalsContext) -> ProposalOut:
     """Possible until the ballot is called, also if other units support it. The proposal is then `withdrawn` for good."""
-    await proposals.abandon_proposal(desk.work, proposal_id, desk.actor)
-    return await desk.proposal(proposal_id)
+    await proposals.abandon_proposal(ctx.tx, proposal_id, ctx.actor)
+    return await ctx.proposal(proposal_id)
 
 
 @router.post(
@@ -345,24 +343,24 @@ async def extend_ballot(
     proposal_id: ProposalId,
     body: ExtendBallot,
     expected: RequiredIfMatch,
-    desk: CurrentProposalsDesk,
+    ctx: CurrentProposalsContext,
 ) -> ProposalOut:
     """The extension applies to all units. All extensions together can last at most `ballot.extension_term`.
 
     An officer who proposed or supported the amendment, or voted on it, cannot extend the ballot.
     """
     await ballots.extend_ballot(
-        desk.work, proposal_id, body.last_day, body.reason, desk.actor, expected
+        ctx.tx, proposal_id, body.last_day, body.reason, ctx.actor, expected
     )
-    return await desk.proposal(proposal_id)
+    return await ctx.proposal(proposal_id)
 
 
 @router.get(
     "/{proposal_id}/vote", dependencies=[Depends(UNITS)], summary="Your unit's votes", tags=[VOTING]
 )
-async def list_own_votes(proposal_id: ProposalId, desk: CurrentProposalsDesk) -> OwnVotesOut:
+async def list_own_votes(proposal_id: ProposalId, ctx: CurrentProposalsContext) -> OwnVotesOut:
     """All votes of your unit with their receipts, newest first. The response is 404 if your unit has not voted."""
-    return OwnVotesOut.of_all(await get_votes(desk.reading, proposal_id, desk.own_member))
+    return OwnVotesOut.of_all(await get_votes(ctx.db, proposal_id, ctx.own_member))
 
 
 @votes_router.put(
@@ -409,7 +407,7 @@ async def cast_vote(
 @declares(NotFound)
 async def read_record(
     proposal_id: ProposalId,
-    desk: CurrentProposalsDesk,
+    ctx: CurrentProposalsContext,
     database: Annotated[Database, Depends(_database)],
 ) -> Response:
     """The roll, the rule, all votes with their hash chain, the result and the seal.
@@ -417,7 +415,7 @@ async def read_record(
     The response is 404 until the votes have been counted. A proposal that was adopted `without_ballot` has a record of
     another `format`, without votes.
     """
-    proposal = await get_proposal(desk.reading, proposal_id)
+    proposal = await get_proposal(ctx.db, proposal_id)
     if proposal.entry and proposal.opened_at is None:
         return Response(entry_record(proposal), media_type="application/json")
     pieces = record_pieces(database, proposal_id, record_head(proposal))
@@ -443,7 +441,7 @@ async def read_record(
 async def promulgate_proposal(
     proposal_id: ProposalId,
     expected: IfMatch,
-    desk: CurrentProposalsDesk,
+    ctx: CurrentProposalsContext,
     body: Promulgate | None = None,
 ) -> ProposalOut:
     """The amendment becomes the next version of the convention, with what other amendments have changed since.
@@ -457,15 +455,15 @@ async def promulgate_proposal(
     the amendment cannot promulgate it.
     """
     day = body.in_force_on if body else None
-    await promulgate(desk.work, proposal_id, desk.actor, day, expected)
-    return await desk.proposal(proposal_id)
+    await promulgate(ctx.tx, proposal_id, ctx.actor, day, expected)
+    return await ctx.proposal(proposal_id)
 
 
 VOTE_HISTORY_READERS = Access(
     public=True, scope=Scope.VOTE, systems=True, own="member_id", former=True
 )
 
-unit_votes_router = APIRouter(prefix="/v1/votes", tags=["Vote"], route_class=WorkRoute)
+unit_votes_router = APIRouter(prefix="/v1/votes", tags=["Vote"], route_class=ServiceRoute)
 
 
 class UnitVoteOut(View):
@@ -500,19 +498,19 @@ class UnitVoteOut(View):
     "/{member_id}", dependencies=[Depends(VOTE_HISTORY_READERS)], summary="How a unit voted"
 )
 async def list_votes_of_unit(
-    member_id: Annotated[str, id_path("mem")], desk: CurrentDesk, pager: CurrentPager
+    member_id: Annotated[str, id_path("mem")], ctx: CurrentContext, pager: CurrentPager
 ) -> Page[UnitVoteOut]:
     """The latest ballot first. Everyone sees counted ballots, whose records are public. Only the unit itself sees the others."""
-    is_own = desk.actor.member_id == member_id
+    is_own = ctx.actor.member_id == member_id
 
     def view(row: Any) -> UnitVoteOut:
         return UnitVoteOut.from_row(
             row,
             object="vote",
-            url=f"{desk.url}/v1/proposals/{row.id}",
+            url=f"{ctx.url}/v1/proposals/{row.id}",
             title_zh=row.draft.title.get("zh"),
             title_en=row.draft.title.get("en"),
             subject=SubjectOut.of(row.acted_by) if is_own and row.acted_by else None,
         )
 
-    return await pager.page(desk.reading, BALLOTS_OF_UNIT, view, member_id=member_id, is_own=is_own)
+    return await pager.page(ctx.db, BALLOTS_OF_UNIT, view, member_id=member_id, is_own=is_own)

@@ -4,6 +4,7 @@ from typing import Annotated
 
 from fastapi import APIRouter, Depends, Query, Response
 
+from services.amendments.context import CurrentContext
 from services.amendments.convention.api import SECRETARY
 from services.amendments.convention.errors import (
     ChangesNotApplicable,
@@ -13,7 +14,6 @@ from services.amendments.convention.errors import (
 )
 from services.amendments.convention.schemas.texts import Translate, TranslationOut
 from services.amendments.convention.store import ALL_TRANSLATIONS
-from services.amendments.desk import CurrentDesk
 from services.amendments.text_import import usecases
 from services.amendments.text_import.errors import (
     ConventionInUse,
@@ -25,13 +25,13 @@ from shared.http.access import PUBLIC_ACCESS
 from shared.http.bodies import LARGE_JSON
 from shared.http.declarations import declares
 from shared.http.paging import CurrentPager, Page
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 
 router = APIRouter(
     prefix="/v1/convention",
     tags=["Import and translate the text"],
     dependencies=[Depends(LARGE_JSON)],
-    route_class=WorkRoute,
+    route_class=ServiceRoute,
 )
 
 
@@ -51,7 +51,7 @@ router = APIRouter(
 )
 async def import_text(
     body: ImportText,
-    desk: CurrentDesk,
+    ctx: CurrentContext,
     response: Response,
     dry_run: Annotated[bool, Query(description="Check the text, but import nothing.")] = False,
 ) -> ImportedOut:
@@ -66,17 +66,17 @@ async def import_text(
     The title says which text is binding: the Chinese one, or the English one if the
     title is only in English.
     """
-    imported = await usecases.import_text(desk.work, body.source(), dry_run=dry_run)
-    response.headers["Location"] = f"{desk.url}/v1/convention?version={imported.version.number}"
-    return ImportedOut.of(imported, desk.url, dry_run=dry_run)
+    imported = await usecases.import_text(ctx.tx, body.source(), dry_run=dry_run)
+    response.headers["Location"] = f"{ctx.url}/v1/convention?version={imported.version.number}"
+    return ImportedOut.of(imported, ctx.url, dry_run=dry_run)
 
 
 @router.get(
     "/translations", dependencies=[Depends(PUBLIC_ACCESS)], summary="Changes of the translation"
 )
-async def list_translations(desk: CurrentDesk, pager: CurrentPager) -> Page[TranslationOut]:
+async def list_translations(ctx: CurrentContext, pager: CurrentPager) -> Page[TranslationOut]:
     """All changes of the English text with their reasons, oldest first."""
-    return await pager.page(desk.reading, ALL_TRANSLATIONS, TranslationOut.from_row)
+    return await pager.page(ctx.db, ALL_TRANSLATIONS, TranslationOut.from_row)
 
 
 @router.post(
@@ -86,7 +86,7 @@ async def list_translations(desk: CurrentDesk, pager: CurrentPager) -> Page[Tran
     summary="Change the translation of a provision",
 )
 @declares(ConventionNotImported, ProvisionUnknown, TranslationNotPossible)
-async def translate(body: Translate, desk: CurrentDesk) -> TranslationOut:
+async def translate(body: Translate, ctx: CurrentContext) -> TranslationOut:
     """This needs no ballot, because the English text is not legally binding.
 
     All versions in which the provision has the same Chinese text get the new translation. To confirm that an older
@@ -94,6 +94,6 @@ async def translate(body: Translate, desk: CurrentDesk) -> TranslationOut:
     """
     return TranslationOut.from_row(
         await usecases.translate(
-            desk.work, body.provision_id, body.text, body.reasons, desk.own_subject
+            ctx.tx, body.provision_id, body.text, body.reasons, ctx.own_subject
         )
     )

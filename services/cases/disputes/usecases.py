@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from services.cases.disputes.errors import TooFewParties
-from services.cases.docket.domain.acts import Acceptance, Said, TakingMediation
+from services.cases.docket.domain.acts import Acceptance, ActionInput, TakingMediation
 from services.cases.docket.domain.lifecycle import DISPUTE, Action, Capacity
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.domain.rules import may_mediate
@@ -35,12 +35,16 @@ from services.cases.officers.usecases import (
     step_in,
 )
 from services.cases.reports.errors import NotMembers
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, member_of, subject_of
 
 
 async def file_dispute(
-    work: Work, actor: Actor, others: Sequence[str], content: Content[Said], follows: str | None
+    tx: Transaction,
+    actor: Actor,
+    others: Sequence[str],
+    content: Content[ActionInput],
+    follows: str | None,
 ) -> Matter:
     """Open a dispute between the caller's unit and ``others``. All of them must be members now.
 
@@ -49,86 +53,84 @@ async def file_dispute(
     units = [member_of(actor), *others]
     if len(units) < 2 or len(set(units)) < len(units):
         raise TooFewParties
-    members = await members_among(work, units)
+    members = await members_among(tx, units)
     if len(members) < len(units):
         unknown = [f"/parties/{i}" for i, unit in enumerate(others) if unit not in members]
         raise NotMembers(pointers=unknown)
     if follows is not None:
-        earlier = await lock_named_matter(work, follows, actor)
-        content = await quoting_settlement(work, content, earlier, units)
+        earlier = await lock_named_matter(tx, follows, actor)
+        content = await quoting_settlement(tx, content, earlier, units)
     parties = dict.fromkeys(units, Capacity.PARTY)
-    return await open_matter(
-        work, DISPUTE, parties, Action.FILING, actor, content, source_id=follows
-    )
+    return await open_matter(tx, DISPUTE, parties, Action.FILING, actor, content, source_id=follows)
 
 
 async def accept_offer(
-    work: Work, dispute_id: str, actor: Actor, offer: int, text: str | None = None
+    tx: Transaction, dispute_id: str, actor: Actor, offer: int, text: str | None = None
 ) -> Matter:
     """Accept an offer. The last acceptance settles the dispute, as a whole or in part. Raises ActsForBothSides."""
-    content = Content(said=Acceptance(offer))
-    matter = await enter(work, dispute_id, Action.ACCEPTANCE, actor, replace(content, text=text))
+    content = Content(payload=Acceptance(offer))
+    matter = await enter(tx, dispute_id, Action.ACCEPTANCE, actor, replace(content, text=text))
     check_accepts_for_one_side(matter, subject_of(actor), member_of(actor), text)
     result = result_of(matter, open_offer(matter, offer, actor.member_id))
     if result is not None:
-        matter = await enter_by_service(work, matter, result, content)
-        await watch_terms(work, matter, offer)
+        matter = await enter_by_service(tx, matter, result, content)
+        await watch_terms(tx, matter, offer)
     return matter
 
 
-async def consent_to_mediation(work: Work, dispute_id: str, actor: Actor) -> Matter:
+async def consent_to_mediation(tx: Transaction, dispute_id: str, actor: Actor) -> Matter:
     """Consent to mediation. Mediation begins when every party has consented."""
-    matter = await enter(work, dispute_id, Action.MEDIATION_CONSENT, actor)
-    return await _begin_mediation_if_agreed(work, matter)
+    matter = await enter(tx, dispute_id, Action.MEDIATION_CONSENT, actor)
+    return await _begin_mediation_if_agreed(tx, matter)
 
 
-async def _begin_mediation_if_agreed(work: Work, matter: Matter) -> Matter:
+async def _begin_mediation_if_agreed(tx: Transaction, matter: Matter) -> Matter:
     if matter.status != "consultation" or not all_consent_to_mediation(matter):
         return matter
-    matter = await join(work, matter, POOL, Capacity.MEDIATOR_POOL)
-    return await enter_by_service(work, matter, Action.MEDIATION)
+    matter = await join(tx, matter, POOL, Capacity.MEDIATOR_POOL)
+    return await enter_by_service(tx, matter, Action.MEDIATION)
 
 
 async def take_mediation(
-    work: Work, dispute_id: str, actor: Actor, content: Content[TakingMediation]
+    tx: Transaction, dispute_id: str, actor: Actor, content: Content[TakingMediation]
 ) -> Matter:
     """Assign the calling mediator, who declares to have no conflict of interest.
 
     Other mediators can then no longer see the dispute. One for whom a stand-in was sought is replaced.
     """
-    matter, subject = await lock_matter(work, dispute_id, actor), subject_of(actor)
+    matter, subject = await lock_matter(tx, dispute_id, actor), subject_of(actor)
     is_free = may_mediate(matter, subject)
     content = naming_both(content, matter, Capacity.MEDIATOR, subject)
-    matter = await act(work, matter, Action.ASSIGNMENT, actor, content)
-    await check_represents_none(work, subject, dispute_id)
+    matter = await act(tx, matter, Action.ASSIGNMENT, actor, content)
+    await check_represents_none(tx, subject, dispute_id)
     if not is_free:
         raise HasAnotherCapacity
-    matter = await step_in(work, matter, Capacity.MEDIATOR, subject)
-    await delete_participant(work, dispute_id, POOL)
-    await separate_sides(work, subject, DISPUTE, matter.holders_of(Capacity.PARTY))
+    matter = await step_in(tx, matter, Capacity.MEDIATOR, subject)
+    await delete_participant(tx, dispute_id, POOL)
+    await separate_sides(tx, subject, DISPUTE, matter.holders_of(Capacity.PARTY))
     return matter
 
 
-async def challenge_mediator(work: Work, dispute_id: str, actor: Actor) -> Matter:
+async def challenge_mediator(tx: Transaction, dispute_id: str, actor: Actor) -> Matter:
     """Remove the mediator at the request of a party. Another mediator can then take the dispute."""
-    matter = await enter(work, dispute_id, Action.CHALLENGE, actor)
+    matter = await enter(tx, dispute_id, Action.CHALLENGE, actor)
     for mediator in matter.holders_of(Capacity.MEDIATOR):
-        matter = await leave(work, matter, mediator)
-        matter = await join(work, matter, POOL, Capacity.MEDIATOR_POOL)
+        matter = await leave(tx, matter, mediator)
+        matter = await join(tx, matter, POOL, Capacity.MEDIATOR_POOL)
     return matter
 
 
 async def withdraw_from_dispute(
-    work: Work, dispute_id: str, actor: Actor, content: Content[Said]
+    tx: Transaction, dispute_id: str, actor: Actor, content: Content[ActionInput]
 ) -> Matter:
     """Let a party leave. It can still see the earlier entries. The dispute ends if only one party remains."""
-    matter = await enter(work, dispute_id, Action.WITHDRAWAL, actor, content)
-    return await without_party(work, matter, member_of(actor))
+    matter = await enter(tx, dispute_id, Action.WITHDRAWAL, actor, content)
+    return await without_party(tx, matter, member_of(actor))
 
 
-async def without_party(work: Work, matter: Matter, unit: str) -> Matter:
+async def without_party(tx: Transaction, matter: Matter, unit: str) -> Matter:
     """Remove a party from a dispute. The dispute ends if only one party remains."""
-    matter = await leave(work, matter, unit)
+    matter = await leave(tx, matter, unit)
     if len(matter.holders_of(Capacity.PARTY)) < 2:
-        return await enter_by_service(work, matter, Action.ENDING)
-    return await _begin_mediation_if_agreed(work, matter)
+        return await enter_by_service(tx, matter, Action.ENDING)
+    return await _begin_mediation_if_agreed(tx, matter)

@@ -1,4 +1,4 @@
-"""What the routes of all matters share: access rules, ``CasesDesk``, the read routes and ``/v1/documents``.
+"""What the routes of all matters share: access rules, ``CasesContext``, the read routes and ``/v1/documents``.
 
 A route admits every caller that could take part in such a matter. The use case then checks the matter itself: 404 if the
 caller cannot see it, 403 if its capacity does not allow the action.
@@ -13,7 +13,7 @@ from fastapi import APIRouter, Depends, Query, Request
 from pydantic import AwareDatetime
 from starlette.responses import Response
 
-from services.cases.docket.domain.acts import SAID, Said
+from services.cases.docket.domain.acts import INPUT_TYPES, ActionInput
 from services.cases.docket.domain.document import MOST_BYTES
 from services.cases.docket.domain.expulsion import proposed_day
 from services.cases.docket.domain.lifecycle import Action, Capacity, Procedure, procedure_of
@@ -34,12 +34,12 @@ from shared.db.officers import copy_of
 from shared.db.rulebooks import find_rulebook
 from shared.http.access import MEMBER_HEADER, NO_MEMBER, Access
 from shared.http.bodies import BodyRule, CurrentUpload
+from shared.http.context import RequestContext
 from shared.http.declarations import declares
-from shared.http.dependencies import CurrentReading, id_path
-from shared.http.desk import Desk
+from shared.http.dependencies import CurrentReader, id_path
 from shared.http.files import FILE_BODY, FILE_RESPONSE, download
 from shared.http.paging import CurrentPager, Page
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.kernel.actor import Actor, Role, Scope, subject_of
 from shared.kernel.errors import NotFound
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
@@ -50,10 +50,10 @@ from shared.kernel.versions import ANY_VERSION, Expected
 class OrFromOutside(Access):
     """Also admits a person whom two officers have named for one case, unless it acts for a member."""
 
-    async def __call__(self, request: Request, reading: CurrentReading) -> None:  # type: ignore[override]  # FastAPI reads the signature
+    async def __call__(self, request: Request, db: CurrentReader) -> None:  # type: ignore[override]  # FastAPI reads the signature
         """Refuse the caller, or note its member or its case."""
         actor: Actor = request.state.actor
-        represented = partial(request.app.state.service.represented, reading)
+        represented = partial(request.app.state.service.represented, db)
         try:
             actor, is_admitted = await self.check(request, actor, represented), True
         except NotFound:
@@ -61,7 +61,7 @@ class OrFromOutside(Access):
                 raise
             is_admitted = False
         if actor.member_id is None and not actor.has(*BY_ROLE):
-            named = await copy_of(reading, subject_of(actor))
+            named = await copy_of(db, subject_of(actor))
             actor = replace(actor, only_case=named.only_case if named else None)
         if not is_admitted and actor.only_case is None:
             raise NotFound
@@ -115,7 +115,7 @@ AssessmentId = Annotated[str, id_path("asm")]
 DocumentId = Annotated[str, id_path("doc")]
 
 
-class CasesDesk(Desk):
+class CasesContext(RequestContext):
     """Shows matters. Raises NotFound for those that the caller cannot see."""
 
     settings: CasesSettings
@@ -128,9 +128,9 @@ class CasesDesk(Desk):
         expected: Expected = ANY_VERSION,
     ) -> MatterOut:
         """Take an action that needs only one docket entry. Returns the matter in its new state."""
-        kind = SAID.get((procedure_of(matter_id), action), Said)
+        kind = INPUT_TYPES.get((procedure_of(matter_id), action), ActionInput)
         content = body.content(kind) if body else EMPTY
-        matter = await docket.enter(self.work, matter_id, action, self.actor, content, expected)
+        matter = await docket.enter(self.tx, matter_id, action, self.actor, content, expected)
         return await self.matter(matter)
 
     async def matter(self, matter: Matter, *, created: bool = False) -> MatterOut:
@@ -141,16 +141,16 @@ class CasesDesk(Desk):
     async def read(self, matter_id: str) -> MatterOut:
         """One matter as it is now."""
         procedure = procedure_of(matter_id)
-        row = await read_matter(self.reading, self.actor, procedure, matter_id)
+        row = await read_matter(self.db, self.actor, procedure, matter_id)
         shown = MatterOut.of(row, procedure, self.actor, self.url)
         if Action.DECISION in shown.allowed_actions:
-            rulebook = await find_rulebook(self.reading, row.rulebook_version) or REFERENCE_RULEBOOK
-            day = proposed_day(rulebook, civil_day(row.now, self.reading.zone))
+            rulebook = await find_rulebook(self.db, row.rulebook_version) or REFERENCE_RULEBOOK
+            day = proposed_day(rulebook, civil_day(row.now, self.db.zone))
             shown = shown.model_copy(update={"proposed_effective_on": day})
         return self.versioned(shown, shown.version)
 
 
-CurrentDesk = Annotated[CasesDesk, Depends(CasesDesk.of_request)]
+CurrentContext = Annotated[CasesContext, Depends(CasesContext.of_request)]
 
 
 def add_reading_routes(router: APIRouter, procedure: Procedure) -> None:
@@ -169,7 +169,7 @@ def _list(procedure: Procedure) -> Callable[..., Any]:
     states: Any = procedure.states
 
     async def list_matters(
-        desk: CurrentDesk,
+        ctx: CurrentContext,
         pager: CurrentPager,
         status: Annotated[states | None, Query(description="Only those with this status.")] = None,
         unit: Annotated[
@@ -212,13 +212,13 @@ def _list(procedure: Procedure) -> Callable[..., Any]:
         }
         given: dict[str, Any] = {name: value for name, value in filters.items() if value}
         return await pager.page(
-            desk.reading,
+            ctx.db,
             visible_matters(
-                CallerTraits.of(desk.actor), frozenset(given), by_last_day=sort == "last_day"
+                CallerTraits.of(ctx.actor), frozenset(given), by_last_day=sort == "last_day"
             ),
-            lambda row: MatterOut.of(row, procedure, desk.actor, desk.url),
+            lambda row: MatterOut.of(row, procedure, ctx.actor, ctx.url),
             **kind_of(procedure),
-            **caller(desk.actor, procedure.prefix),
+            **caller(ctx.actor, procedure.prefix),
             **given,
         )
 
@@ -227,26 +227,26 @@ def _list(procedure: Procedure) -> Callable[..., Any]:
 
 def _one(procedure: Procedure) -> Callable[..., Any]:
     async def read_one(
-        id: Annotated[str, id_path(procedure.prefix)], desk: CurrentDesk
+        id: Annotated[str, id_path(procedure.prefix)], ctx: CurrentContext
     ) -> MatterOut:
         """404 if it does not exist or you cannot see it."""
-        return await desk.read(id)
+        return await ctx.read(id)
 
     return read_one
 
 
 def _docket(procedure: Procedure) -> Callable[..., Any]:
     async def read_docket(
-        id: Annotated[str, id_path(procedure.prefix)], desk: CurrentDesk, pager: CurrentPager
+        id: Annotated[str, id_path(procedure.prefix)], ctx: CurrentContext, pager: CurrentPager
     ) -> Page[EntryOut]:
         """The entries that you can see, in order."""
         page = await pager.page(
-            desk.reading,
-            visible_docket(CallerTraits.of(desk.actor)),
-            lambda row: EntryOut.of(row, desk.actor, desk.url),
+            ctx.db,
+            visible_docket(CallerTraits.of(ctx.actor)),
+            lambda row: EntryOut.of(row, ctx.actor, ctx.url),
             id=id,
             kind=procedure.prefix,
-            **caller(desk.actor, procedure.prefix),
+            **caller(ctx.actor, procedure.prefix),
         )
         if not page.items:
             raise NotFound
@@ -259,7 +259,7 @@ router = APIRouter(
     prefix="/v1/documents",
     tags=["Attach documents"],
     dependencies=[Depends(ANYONE_IN_A_MATTER)],
-    route_class=WorkRoute,
+    route_class=ServiceRoute,
 )
 
 
@@ -276,7 +276,7 @@ def _view(row: Any, public_url: str) -> DocumentOut:
 )
 async def upload_document(
     upload: CurrentUpload,
-    desk: CurrentDesk,
+    ctx: CurrentContext,
     existing: Annotated[
         bool,
         Query(
@@ -290,14 +290,14 @@ async def upload_document(
     again, this copy is refused as well. The check prevents mistakes only: a file with one changed byte passes.
     """
     row = await documents.upload_document(
-        desk.work,
-        desk.actor,
+        ctx.tx,
+        ctx.actor,
         upload.file,
         sha256=upload.sha256,
         size=upload.size,
         existing=existing,
     )
-    return _view(row, desk.url)
+    return _view(row, ctx.url)
 
 
 @router.get(
@@ -307,9 +307,9 @@ async def upload_document(
     responses=FILE_RESPONSE,
 )
 @declares(DocumentErased)
-async def download_document(id: DocumentId, desk: CurrentDesk, request: Request) -> Response:
+async def download_document(id: DocumentId, ctx: CurrentContext, request: Request) -> Response:
     """For the uploader, and for everyone who can see an entry with this document. The file name is its title there."""
-    row = await get_document(desk.reading, id, desk.actor)
+    row = await get_document(ctx.db, id, ctx.actor)
     if row.erased_at is not None:
         raise DocumentErased(sha256=row.sha256, reason=row.erased_because)
     database = request.app.state.database
@@ -318,7 +318,7 @@ async def download_document(id: DocumentId, desk: CurrentDesk, request: Request)
 
 @router.post("/{id}/erasure", summary="Erase a document")
 @declares(CaseWaits, NamesSecretUnit, WrongCapacity)
-async def erase_document(id: DocumentId, body: EraseDocument, desk: CurrentDesk) -> DocumentOut:
+async def erase_document(id: DocumentId, body: EraseDocument, ctx: CurrentContext) -> DocumentOut:
     """For case officers, for example at the request of a third person. The checksum and the reason are kept.
 
     Under the two-person rule (`organ.four_eyes`), a document in a docket needs two officers. After the first call, `erased_at` is
@@ -327,4 +327,4 @@ async def erase_document(id: DocumentId, body: EraseDocument, desk: CurrentDesk)
 
     The units that could read the document get a notice of the erasure.
     """
-    return _view(await documents.erase_document(desk.work, id, desk.actor, body.reason), desk.url)
+    return _view(await documents.erase_document(ctx.tx, id, ctx.actor, body.reason), ctx.url)

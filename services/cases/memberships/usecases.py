@@ -5,7 +5,7 @@ from services.cases.overview.usecases import enter_effect, hand_back, replace_by
 from shared.contracts.base import RegisterChange
 from shared.contracts.cases import RegisterChangeRefused
 from shared.contracts.membership import AccessionBasis, MemberAcceded, MemberEnded
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.errors import Refusal
 from shared.kernel.ids import new_id
 from shared.logs import get_logger
@@ -13,7 +13,7 @@ from shared.logs import get_logger
 log = get_logger(__name__)
 
 
-async def follow_membership(work: Work, change: RegisterChange) -> None:
+async def follow_membership(tx: Transaction, change: RegisterChange) -> None:
     """Apply ``change`` if it is an ending or a reversal.
 
     If a matter refuses it, the roster must still get it, because later changes depend on it. So it becomes an event of its own,
@@ -22,11 +22,11 @@ async def follow_membership(work: Work, change: RegisterChange) -> None:
     if (event := _effect_on_matters(change)) is None:
         return
     try:
-        async with work.savepoint():
-            await apply_to_matters(work, event)
+        async with tx.savepoint():
+            await apply_to_matters(tx, event)
     except Refusal as refusal:
         log.error("ending_refused", member_id=change.member_id, code=refusal.code)
-        await work.announce(event)
+        await tx.publish(event)
 
 
 def _effect_on_matters(change: RegisterChange) -> RegisterChangeRefused | None:
@@ -47,15 +47,15 @@ def _effect_on_matters(change: RegisterChange) -> RegisterChangeRefused | None:
     )
 
 
-async def apply_to_matters(work: Work, event: RegisterChangeRefused) -> None:
+async def apply_to_matters(tx: Transaction, event: RegisterChangeRefused) -> None:
     """Record that a cancellation took effect (Art. 23). After a merger, put the successor in the unit's place (Art. 28).
 
     After a reversal, the unit answers in its cases again.
     """
     if event.change == "reversal":
-        await hand_back(work, event.member_id, event.effective_on)
+        await hand_back(tx, event.member_id, event.effective_on)
     if event.ground_case_id is not None:
         effect = Effect("ended", effective_on=event.effective_on)
-        await enter_effect(work, event.ground_case_id, effect)
+        await enter_effect(tx, event.ground_case_id, effect)
     if event.successor_member_id is not None:
-        await replace_by_successor(work, event.member_id, event.successor_member_id)
+        await replace_by_successor(tx, event.member_id, event.successor_member_id)

@@ -7,7 +7,7 @@ from typing import Annotated, Any, Literal
 from fastapi import APIRouter, Depends
 from pydantic import Field
 
-from services.cases.docket.api import CurrentDesk
+from services.cases.docket.api import CurrentContext
 from services.cases.docket.domain.allowed_actions import Steps
 from services.cases.docket.domain.lifecycle import DISPUTE, VIOLATION_CASE, Capacity, Procedure
 from services.cases.docket.schemas.views import MatterOut
@@ -20,7 +20,7 @@ from services.cases.officers.usecases import declare_conflict, seek_stand_ins, t
 from shared.http.access import role
 from shared.http.dependencies import id_path
 from shared.http.paging import CurrentPager, Page
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.http.views import View
 from shared.kernel.actor import Actor, Role, Subject, subject_of
 
@@ -30,7 +30,9 @@ SEEKERS = (Role.SECRETARY, Role.REGISTRAR)
 COLLEAGUES = role(*SEEKERS, Role.CASE_OFFICER, Role.MEDIATOR)
 OfficerId = Annotated[str, id_path("ofc")]
 
-router = APIRouter(prefix="/v1/workloads", tags=["Stand in for a colleague"], route_class=WorkRoute)
+router = APIRouter(
+    prefix="/v1/workloads", tags=["Stand in for a colleague"], route_class=ServiceRoute
+)
 
 
 class TakenOnOut(View):
@@ -61,21 +63,19 @@ class WorkloadOut(View):
 
 
 @router.get("/{officer_id}", dependencies=[Depends(COLLEAGUES)], summary="A colleague's matters")
-async def read_workload(officer_id: OfficerId, desk: CurrentDesk) -> WorkloadOut:
+async def read_workload(officer_id: OfficerId, ctx: CurrentContext) -> WorkloadOut:
     """`officer_id` is from `GET /v1/officers`."""
-    actor, person = desk.actor, await get_subject(desk.reading, officer_id)
+    actor, person = ctx.actor, await get_subject(ctx.db, officer_id)
     taken_on = list[TakenOnOut]()
     for procedure, needed in ((VIOLATION_CASE, Role.CASE_OFFICER), (DISPUTE, Role.MEDIATOR)):
-        for row in (
-            await matters_of(desk.reading, person, procedure, actor) if actor.has(needed) else ()
-        ):
-            taken_on += _shown(row, procedure, person, actor, desk.url)
+        for row in await matters_of(ctx.db, person, procedure, actor) if actor.has(needed) else ():
+            taken_on += _shown(row, procedure, person, actor, ctx.url)
     # A recusal hides none of these days. One that vanished would show who the party is.
-    mediations = await mediations_of(desk.reading, person)
+    mediations = await mediations_of(ctx.db, person)
     can_seek = actor.has(*SEEKERS) and not all(one.is_sought for one in mediations)
     sees_days = actor.has(*SEEKERS, Role.MEDIATOR)
     sees_conflicts = sees_days and not actor.has(Role.REGISTRAR)
-    conflicts = await count_conflicts_of_mediator(desk.reading, str(person))
+    conflicts = await count_conflicts_of_mediator(ctx.db, str(person))
     return WorkloadOut(
         mediations_with_conflict=conflicts if sees_conflicts else None,
         taken_on=taken_on,
@@ -90,12 +90,12 @@ async def read_workload(officer_id: OfficerId, desk: CurrentDesk) -> WorkloadOut
     dependencies=[Depends(role(*SEEKERS, seen_by=COLLEAGUES))],
     summary="Look for stand-ins for a mediator",
 )
-async def seek_stand_in(officer_id: OfficerId, desk: CurrentDesk) -> None:
+async def seek_stand_in(officer_id: OfficerId, ctx: CurrentContext) -> None:
     """The other mediators see the parties of this person's mediations, and can take each over by its `assignment`.
 
     The person is told, stays the mediator until then, and can end the search by taking the mediation on again.
     """
-    await seek_stand_ins(desk.work, await get_subject(desk.work, officer_id))
+    await seek_stand_ins(ctx.tx, await get_subject(ctx.tx, officer_id))
 
 
 def _shown(
@@ -116,28 +116,28 @@ recusals_router = APIRouter(
     prefix="/v1/recusals",
     tags=["Declare a conflict of interest"],
     dependencies=[Depends(role(Role.CASE_OFFICER, Role.MEDIATOR))],
-    route_class=WorkRoute,
+    route_class=ServiceRoute,
 )
 
 
 @recusals_router.get("", summary="List your recusals")
-async def list_recusals(desk: CurrentDesk, pager: CurrentPager) -> Page[RecusalOut]:
+async def list_recusals(ctx: CurrentContext, pager: CurrentPager) -> Page[RecusalOut]:
     """The units whose files are hidden from you. Challenges by respondents are not listed, as they would reveal the file."""
-    return await pager.page(desk.reading, OWN, RecusalOut.of, subject=desk.actor.subject)
+    return await pager.page(ctx.db, OWN, RecusalOut.of, subject=ctx.actor.subject)
 
 
 @recusals_router.post("", status_code=201, summary="Declare a conflict of interest")
-async def declare_recusal(body: DeclareConflict, desk: CurrentDesk) -> RecusalOut:
+async def declare_recusal(body: DeclareConflict, ctx: CurrentContext) -> RecusalOut:
     """All files that involve this unit are hidden from you. If you chose the wrong unit, take the declaration back."""
-    return RecusalOut.of(await declare_conflict(desk.work, desk.actor, body.unit, body.reason))
+    return RecusalOut.of(await declare_conflict(ctx.tx, ctx.actor, body.unit, body.reason))
 
 
 @recusals_router.post("/{id}/withdrawal", status_code=204, summary="Take back a declaration")
 async def take_back_recusal(
-    id: Annotated[str, id_path("rec")], body: TakeConflictBack, desk: CurrentDesk
+    id: Annotated[str, id_path("rec")], body: TakeConflictBack, ctx: CurrentContext
 ) -> None:
     """Use it if you declared a conflict with the wrong unit. You then handle its cases again, unless a colleague has taken over.
 
     The list of your recusals keeps the reason. Other officers can read it in each case of this unit that you take on.
     """
-    await take_conflict_back(desk.work, desk.actor, id, body.reason)
+    await take_conflict_back(ctx.tx, ctx.actor, id, body.reason)

@@ -7,12 +7,12 @@ from typing import Any
 from services.cases.oversight import store
 from services.cases.oversight.errors import NotPadded
 from services.cases.sealing import SealedReport, Sealer, is_padded, new_code, thread_of
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.errors import NotFound
 
 
 async def file_oversight_report(
-    work: Work, sealer: Sealer, report: SealedReport | Mapping[str, Any], known_code: str
+    tx: Transaction, sealer: Sealer, report: SealedReport | Mapping[str, Any], known_code: str
 ) -> tuple[str | None, dict[str, str]]:
     """Store a report, and encrypt it first unless its author has done so. Raises NotPadded.
 
@@ -20,27 +20,29 @@ async def file_oversight_report(
     Returns the code for reading the answers (None if the author has it) and the receipt.
     """
     if isinstance(report, SealedReport):
-        return None, sealer.receipt(report.sealed, await _store(work, report, sealer.authority_key))
-    if known_code and not await store.messages_of(work, thread_of(known_code)):
+        return None, sealer.receipt(report.sealed, await _store(tx, report, sealer.authority_key))
+    if known_code and not await store.messages_of(tx, thread_of(known_code)):
         raise NotFound
     code = known_code or new_code()
     sealed = sealer.seal(report, code)
-    receipt = sealer.receipt(sealed.sealed, await _store(work, sealed, sealer.authority_key))
+    receipt = sealer.receipt(sealed.sealed, await _store(tx, sealed, sealer.authority_key))
     return None if known_code else code, receipt
 
 
-async def answer_oversight_report(work: Work, report_id: str, sealed: bytes) -> None:
+async def answer_oversight_report(tx: Transaction, report_id: str, sealed: bytes) -> None:
     """Store a sealed answer of the authority. Raises NotFound and NotPadded."""
-    report = await store.find_report(work, report_id)
+    report = await store.find_report(tx, report_id)
     if report is None:
         raise NotFound
     answer = SealedReport(sealed, report.thread, report.reply_key)
-    await _store(work, answer, None, answers=report_id)
+    await _store(tx, answer, None, answers=report_id)
 
 
-async def read_answers(work: Work, sealer: Sealer, code: str) -> list[tuple[datetime, str | None]]:
+async def read_answers(
+    tx: Transaction, sealer: Sealer, code: str
+) -> list[tuple[datetime, str | None]]:
     """The hour and text of each answer to the report with this code. Raises NotFound if there is no such report."""
-    messages = await store.messages_of(work, thread_of(code))
+    messages = await store.messages_of(tx, thread_of(code))
     if not messages:
         raise NotFound
     keys = {m.authority_key for m in messages if m.authority_key}
@@ -50,8 +52,12 @@ async def read_answers(work: Work, sealer: Sealer, code: str) -> list[tuple[date
 
 
 async def _store(
-    work: Work, message: SealedReport, authority_key: bytes | None, *, answers: str | None = None
+    tx: Transaction,
+    message: SealedReport,
+    authority_key: bytes | None,
+    *,
+    answers: str | None = None,
 ) -> datetime:
     if not is_padded(message.sealed):
         raise NotPadded
-    return await store.add_message(work, message, authority_key, answers=answers)
+    return await store.add_message(tx, message, authority_key, answers=answers)

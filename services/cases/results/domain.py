@@ -43,10 +43,12 @@ def agreed_words(matter: Matter, reasons: str, *, has_four_eyes: bool) -> Addend
     A second officer agrees by entering the same words next. This includes what the first one said was left out.
     """
     ruling = last_ruling(matter)
-    *earlier, latest = (e for e in matter.entries[ruling.number :] if isinstance(e.said, Addendum))
-    words: Addendum = latest.said
+    *earlier, latest = (
+        e for e in matter.entries[ruling.number :] if isinstance(e.payload, Addendum)
+    )
+    words: Addendum = latest.payload
     if earlier and earlier[-1].subject != latest.subject:
-        first: Addendum = earlier[-1].said
+        first: Addendum = earlier[-1].payload
         if (first.text, first.summary) == (words.text, words.summary):
             return first
     unchanged = (Publication(ResultText(reasons)), Addendum(ResultText(reasons)))

@@ -42,7 +42,7 @@ from services.membership.applications.schemas import (
 )
 from services.membership.applications.tables import application_chunks
 from services.membership.applications.usecases import applications, refusals
-from services.membership.members.api import CurrentDesk, MembershipDesk
+from services.membership.members.api import CurrentContext, MembershipContext
 from services.membership.members.domain.lifecycle import ApplicationStatus
 from services.membership.members.errors import NameTaken
 from services.membership.members.schemas import MembershipRecordOut
@@ -64,14 +64,14 @@ from services.membership.register.store import members
 from shared.db.rows import from_row
 from shared.db.searching import words_of
 from shared.http.access import SIGNED_IN
+from shared.http.approvals import PENDING_APPROVAL
 from shared.http.bodies import BodyRule, CurrentUpload
 from shared.http.declarations import declares
 from shared.http.dependencies import id_path
 from shared.http.etags import IfMatch, RequiredIfMatch
 from shared.http.files import BYTES, FILE_BODY, FILE_RESPONSE, download, download_headers
-from shared.http.kept_requests import KEPT
 from shared.http.paging import CurrentPager, Page
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.http.strict import Body, Copied, Line, Prose
 from shared.http.views import BasisOut, SubjectOut, View, sent
 from shared.http.withheld import WithheldOut
@@ -83,7 +83,7 @@ from shared.kernel.terms import civil_day
 from shared.kernel.versions import Outdated
 
 
-class ApplicationsDesk(MembershipDesk):
+class ApplicationsContext(MembershipContext):
     """Shows applications."""
 
     def application(
@@ -95,7 +95,7 @@ class ApplicationsDesk(MembershipDesk):
         created: bool = False,
     ) -> ApplicationOut:
         """An application. ``row``: None if it was saved by this request. ``former``: the unit that returns."""
-        now = row.now if row else self.work.now
+        now = row.now if row else self.tx.now
         updated_at = row.updated_at if row else now
         shown = self._application(application, now, updated_at, former, row)
         self.versioned(shown, application.version)
@@ -115,7 +115,7 @@ class ApplicationsDesk(MembershipDesk):
     ) -> ApplicationOut:
         is_registrar = self.actor.has(Role.REGISTRAR)
         is_open = application.status is ApplicationStatus.SUBMITTED
-        today = civil_day(now, self.reading.zone)
+        today = civil_day(now, self.db.zone)
         asking = application, self.own_subject, now
         withheld = withheld_on_application(*asking, is_registrar=is_registrar)
         return ApplicationOut.from_row(
@@ -145,9 +145,9 @@ class ApplicationsDesk(MembershipDesk):
         )
 
 
-CurrentApplicationsDesk = Annotated[ApplicationsDesk, Depends(ApplicationsDesk.of_request)]
+CurrentApplicationsContext = Annotated[ApplicationsContext, Depends(ApplicationsContext.of_request)]
 
-router = APIRouter(prefix="/v1/applications", tags=["accession"], route_class=WorkRoute)
+router = APIRouter(prefix="/v1/applications", tags=["accession"], route_class=ServiceRoute)
 
 ApplicationId = Annotated[str, id_path("app")]
 
@@ -164,26 +164,26 @@ ApplicationId = Annotated[str, id_path("app")]
     location=True,
 )
 async def submit_application(
-    body: SubmitApplication, desk: CurrentApplicationsDesk
+    body: SubmitApplication, ctx: CurrentApplicationsContext
 ) -> ApplicationOut:
     """Any signed-in person can apply for a unit. If several do, the approval of one application closes the others."""
     application = await applications.submit_application(
-        desk.work,
-        desk.own_subject,
+        ctx.tx,
+        ctx.own_subject,
         identifier=body.identifier,
         particulars=body.particulars.checked(),
-        legal_representative_subject=body.represented_by(desk.issuer, desk.own_subject),
+        legal_representative_subject=body.represented_by(ctx.issuer, ctx.own_subject),
         accepts_rules=body.accepts_rules,
         remark=body.remark,
-        entrusted=[mandate.entrusted(desk.issuer) for mandate in body.entrusted],
-        most=desk.settings.applications_in_progress,
+        entrusted=[mandate.entrusted(ctx.issuer) for mandate in body.entrusted],
+        most=ctx.settings.applications_in_progress,
     )
-    return desk.application(application, created=True)
+    return ctx.application(application, created=True)
 
 
 @router.get("", dependencies=[Depends(SIGNED_IN)], summary="Applications")
 async def list_applications(
-    desk: CurrentApplicationsDesk,
+    ctx: CurrentApplicationsContext,
     pager: CurrentPager,
     status: Annotated[ApplicationStatus | None, Query()] = None,
     q: Annotated[
@@ -192,28 +192,28 @@ async def list_applications(
     ] = None,
 ) -> Page[ApplicationOut]:
     """Newest first. The registrar sees all applications, others only those to which they are a party."""
-    is_party = not desk.actor.has(Role.REGISTRAR)
+    is_party = not ctx.actor.has(Role.REGISTRAR)
     return await pager.page(
-        desk.reading,
+        ctx.db,
         store.applications_of(party=is_party, status=status is not None, q=q is not None),
-        desk.listed_application,
+        ctx.listed_application,
         status=status,
         words=words_of(q),
-        **store.party(desk.actor),
+        **store.party(ctx.actor),
     )
 
 
 @router.get("/{application_id}", dependencies=[Depends(SIGNED_IN)], summary="An application")
 @declares(NotFound)
 async def read_application(
-    application_id: ApplicationId, desk: CurrentApplicationsDesk
+    application_id: ApplicationId, ctx: CurrentApplicationsContext
 ) -> ApplicationOut:
     """Only the parties and the registrar can read an application. Others get a 404."""
-    row = await store.read_application(desk.reading, application_id, desk.actor)
+    row = await store.read_application(ctx.db, application_id, ctx.actor)
     former = None
-    if row.member_id is not None and desk.actor.has(Role.REGISTRAR):
-        former = await members.get_member(desk.reading, row.member_id)
-    return desk.application(from_row(Application, row), row, former)
+    if row.member_id is not None and ctx.actor.has(Role.REGISTRAR):
+        former = await members.get_member(ctx.db, row.member_id)
+    return ctx.application(from_row(Application, row), row, former)
 
 
 @router.post(
@@ -226,14 +226,12 @@ async def return_application(
     application_id: ApplicationId,
     body: ReturnApplication,
     expected: RequiredIfMatch,
-    desk: CurrentApplicationsDesk,
+    ctx: CurrentApplicationsContext,
 ) -> ApplicationOut:
     """The registrar lists what is missing. The applicant can then resubmit the application."""
     missing = body.missing
-    return desk.application(
-        await applications.return_application(
-            desk.work, application_id, desk.actor, missing, expected
-        )
+    return ctx.application(
+        await applications.return_application(ctx.tx, application_id, ctx.actor, missing, expected)
     )
 
 
@@ -255,20 +253,20 @@ async def resubmit_application(
     application_id: ApplicationId,
     body: ResubmitApplication,
     expected: IfMatch,
-    desk: CurrentApplicationsDesk,
+    ctx: CurrentApplicationsContext,
 ) -> ApplicationOut:
     """The applicant adds what was missing. The legal entity stays the same."""
     application = await applications.resubmit_application(
-        desk.work,
+        ctx.tx,
         application_id,
-        desk.actor,
+        ctx.actor,
         particulars=body.particulars.checked(),
-        legal_representative_subject=body.represented_by(desk.issuer, desk.own_subject),
+        legal_representative_subject=body.represented_by(ctx.issuer, ctx.own_subject),
         accepts_rules=body.accepts_rules,
         remark=body.remark,
         expected=expected,
     )
-    return desk.application(application)
+    return ctx.application(application)
 
 
 @router.post(
@@ -289,13 +287,13 @@ async def name_successor(
     application_id: ApplicationId,
     body: NameSuccessor,
     expected: IfMatch,
-    desk: CurrentApplicationsDesk,
+    ctx: CurrentApplicationsContext,
 ) -> ApplicationOut:
     """The former one can neither sign nor get the mandate of the unit. An approved application is reviewed again."""
-    name, subject = body.legal_representative, body.subject.within(desk.issuer)
-    return desk.application(
+    name, subject = body.legal_representative, body.subject.within(ctx.issuer)
+    return ctx.application(
         await applications.name_successor(
-            desk.work, application_id, desk.actor, name, subject, expected
+            ctx.tx, application_id, ctx.actor, name, subject, expected
         )
     )
 
@@ -317,12 +315,12 @@ async def file_mandate(
     application_id: ApplicationId,
     body: EntrustedMandateIn,
     expected: IfMatch,
-    desk: CurrentApplicationsDesk,
+    ctx: CurrentApplicationsContext,
 ) -> ApplicationOut:
     """The mandate allows its holder to sign the instrument from now on, and nothing else. A new legal representative needs `succession`."""
-    mandate = body.entrusted(desk.issuer)
-    return desk.application(
-        await applications.file_mandate(desk.work, application_id, desk.actor, mandate, expected)
+    mandate = body.entrusted(ctx.issuer)
+    return ctx.application(
+        await applications.file_mandate(ctx.tx, application_id, ctx.actor, mandate, expected)
     )
 
 
@@ -342,7 +340,7 @@ async def file_mandate(
 async def approve_application(
     application_id: ApplicationId,
     expected: RequiredIfMatch,
-    desk: CurrentApplicationsDesk,
+    ctx: CurrentApplicationsContext,
     body: ApproveApplication | None = None,
 ) -> ApplicationOut:
     """The unit meets both criteria of Art. 28. It becomes a member when the instrument is signed.
@@ -350,9 +348,9 @@ async def approve_application(
     If a member or an approved applicant with another identifier has its registered name (`legal_name_zh`), the approval needs `name_confirmed`.
     """
     is_confirmed = body is not None and body.name_confirmed
-    return desk.application(
+    return ctx.application(
         await applications.approve_application(
-            desk.work, application_id, desk.actor, expected, desk.issuer, is_confirmed=is_confirmed
+            ctx.tx, application_id, ctx.actor, expected, ctx.issuer, is_confirmed=is_confirmed
         )
     )
 
@@ -372,12 +370,12 @@ async def refuse_application(
     application_id: ApplicationId,
     body: RefuseApplication,
     expected: RequiredIfMatch,
-    desk: CurrentApplicationsDesk,
+    ctx: CurrentApplicationsContext,
 ) -> ApplicationOut:
     """A refusal needs one of the two lawful grounds, and reasons (Art. 28)."""
-    return desk.application(
+    return ctx.application(
         await applications.refuse_application(
-            desk.work, application_id, desk.actor, body.ground, body.reasons, expected
+            ctx.tx, application_id, ctx.actor, body.ground, body.reasons, expected
         )
     )
 
@@ -390,14 +388,12 @@ async def close_application(
     application_id: ApplicationId,
     body: CloseApplication,
     expected: RequiredIfMatch,
-    desk: CurrentApplicationsDesk,
+    ctx: CurrentApplicationsContext,
 ) -> ApplicationOut:
     """The applicant does not act for the unit. This is not a refusal of the unit (Art. 28)."""
     reasons = body.reasons
-    return desk.application(
-        await applications.close_application(
-            desk.work, application_id, desk.actor, reasons, expected
-        )
+    return ctx.application(
+        await applications.close_application(ctx.tx, application_id, ctx.actor, reasons, expected)
     )
 
 
@@ -420,11 +416,11 @@ async def close_application(
     etag=True,
 )
 async def sign_instrument(
-    application_id: ApplicationId, expected: IfMatch, desk: CurrentApplicationsDesk
+    application_id: ApplicationId, expected: IfMatch, ctx: CurrentApplicationsContext
 ) -> ApplicationOut:
     """The legal representative or a person with a valid mandate signs. The unit is a member from then on."""
-    return desk.application(
-        await applications.sign_instrument(desk.work, application_id, desk.actor, expected)
+    return ctx.application(
+        await applications.sign_instrument(ctx.tx, application_id, ctx.actor, expected)
     )
 
 
@@ -435,11 +431,11 @@ async def sign_instrument(
 )
 @declares(NotAllowedNow, NotFound, NotTheApplicant, etag=True)
 async def retract_application(
-    application_id: ApplicationId, expected: IfMatch, desk: CurrentApplicationsDesk
+    application_id: ApplicationId, expected: IfMatch, ctx: CurrentApplicationsContext
 ) -> ApplicationOut:
     """Possible until the application is refused or signed."""
-    return desk.application(
-        await applications.retract_application(desk.work, application_id, desk.actor, expected)
+    return ctx.application(
+        await applications.retract_application(ctx.tx, application_id, ctx.actor, expected)
     )
 
 
@@ -447,7 +443,7 @@ documents_router = APIRouter(
     prefix="/v1/applications/{application_id}/documents",
     tags=["accession"],
     dependencies=[Depends(SIGNED_IN)],
-    route_class=WorkRoute,
+    route_class=ServiceRoute,
 )
 
 DocumentId = Annotated[str, id_path("doc")]
@@ -480,25 +476,25 @@ class ApplicationDocumentsOut(View):
 async def add_application_document(
     application_id: ApplicationId,
     upload: CurrentUpload,
-    desk: CurrentDesk,
+    ctx: CurrentContext,
     title: Annotated[Line, Query(description="What the document is.")],
 ) -> ApplicationDocumentOut:
     """For the applicant, until the application is decided. The file is the request body, at most 5 MiB."""
-    row = await applications.add_document(desk.work, application_id, desk.actor, title, upload)
+    row = await applications.add_document(ctx.tx, application_id, ctx.actor, title, upload)
     return ApplicationDocumentOut.from_row(row, object="application_document")
 
 
 @documents_router.get("", summary="An application's documents")
 @declares(NotFound)
 async def list_application_documents(
-    application_id: ApplicationId, desk: CurrentDesk
+    application_id: ApplicationId, ctx: CurrentContext
 ) -> ApplicationDocumentsOut:
     """For the parties and the registrar."""
-    await store.read_application(desk.reading, application_id, desk.actor)
+    await store.read_application(ctx.db, application_id, ctx.actor)
     return ApplicationDocumentsOut(
         items=[
             ApplicationDocumentOut.from_row(row, object="application_document")
-            for row in await store.list_documents(desk.reading, application_id)
+            for row in await store.list_documents(ctx.db, application_id)
         ]
     )
 
@@ -511,11 +507,11 @@ async def list_application_documents(
 )
 @declares(NotFound)
 async def download_application_document(
-    application_id: ApplicationId, id: DocumentId, desk: CurrentDesk, request: Request
+    application_id: ApplicationId, id: DocumentId, ctx: CurrentContext, request: Request
 ) -> Response:
     """For the parties and the registrar."""
-    await store.read_application(desk.reading, application_id, desk.actor)
-    document = await store.get_document(desk.reading, application_id, id)
+    await store.read_application(ctx.db, application_id, ctx.actor)
+    document = await store.get_document(ctx.db, application_id, id)
     if document.content:
         return Response(
             document.content, media_type=BYTES, headers=download_headers(document.title)
@@ -529,7 +525,7 @@ refusals_router = APIRouter(
     prefix="/v1/applications/{application_id}",
     tags=["accession"],
     dependencies=[Depends(REGISTRAR)],
-    route_class=WorkRoute,
+    route_class=ServiceRoute,
 )
 
 
@@ -541,7 +537,9 @@ class ReopenApplication(Body):
     reasons: Prose
 
 
-@refusals_router.post("/correction", summary="Correct the reasons of a refusal", responses=KEPT)
+@refusals_router.post(
+    "/correction", summary="Correct the reasons of a refusal", responses=PENDING_APPROVAL
+)
 @declares(
     GroundNotLawful,
     HandlerDecidedCancellation,
@@ -555,27 +553,27 @@ async def correct_refusal(
     application_id: ApplicationId,
     body: RefuseApplication,
     expected: IfMatch,
-    desk: CurrentApplicationsDesk,
+    ctx: CurrentApplicationsContext,
 ) -> ApplicationOut:
     """It needs a second registrar. The former words stay in `earlier_refusals`, and the applicant is told."""
-    return desk.application(
+    return ctx.application(
         await refusals.correct_refusal(
-            desk.work, application_id, desk.own_subject, body.ground, body.reasons, expected
+            ctx.tx, application_id, ctx.own_subject, body.ground, body.reasons, expected
         )
     )
 
 
-@refusals_router.post("/reopening", summary="Take a refusal back", responses=KEPT)
+@refusals_router.post("/reopening", summary="Take a refusal back", responses=PENDING_APPROVAL)
 @declares(AlreadyMember, HandlerDecidedCancellation, HandlerIsParty, etag=True, approval=True)
 async def reopen_application(
     application_id: ApplicationId,
     body: ReopenApplication,
     expected: IfMatch,
-    desk: CurrentApplicationsDesk,
+    ctx: CurrentApplicationsContext,
 ) -> ApplicationOut:
     """It needs a second registrar. The application is `submitted` again, with a new term, and the applicant is told."""
-    return desk.application(
+    return ctx.application(
         await refusals.reopen_application(
-            desk.work, application_id, desk.own_subject, body.reasons, expected
+            ctx.tx, application_id, ctx.own_subject, body.reasons, expected
         )
     )

@@ -24,7 +24,6 @@ from services.membership.members.schemas import (
 from services.membership.register.domain.particulars import Particulars
 from services.membership.register.errors import ParticularsNotValid
 from shared.contracts.base import SectorKey
-from shared.http.faults import KNOWN_SECTORS
 from shared.http.strict import (
     AddedBody,
     Body,
@@ -36,6 +35,7 @@ from shared.http.strict import (
     Prose,
     SubjectBody,
 )
+from shared.http.validation import KNOWN_SECTORS
 from shared.http.views import LONG_AGO, SUBJECT, URL, BasisOut, SubjectOut, View, sent, shown
 from shared.http.withheld import WithheldActions
 from shared.kernel.actor import Issuer, Subject

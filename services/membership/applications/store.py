@@ -42,12 +42,12 @@ from services.membership.members.domain.lifecycle import ApplicationStatus
 from services.membership.register.domain.period import AccessionBasis, Period
 from services.membership.register.store.rows import found
 from services.membership.register.tables import members
-from shared.db.files import Shelf, StoredFile, Upload
+from shared.db.files import FileStore, StoredFile, Upload
 from shared.db.pagination import paginated
 from shared.db.rows import from_row, from_rows, to_row
 from shared.db.searching import has_all_words
 from shared.db.sql_time import NOW, TODAY
-from shared.db.transaction import Reading, Work
+from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Role, Subject, subject_of
 
 _other = applications.alias("other")
@@ -109,9 +109,9 @@ def party(actor: Actor) -> dict[str, Any]:
     return {"subject": subject, "entrusted": [{"subject": asdict(subject)}]}
 
 
-async def read_application(reading: Reading, application_id: str, actor: Actor) -> Row[Any]:
+async def read_application(db: Reader, application_id: str, actor: Actor) -> Row[Any]:
     """The row of one application. Raises NotFound unless the actor is a party to it or the registrar."""
-    row = await reading.row(
+    row = await db.row(
         applications_of(one=True, party=not actor.has(Role.REGISTRAR)),
         id=application_id,
         **party(actor),
@@ -146,15 +146,15 @@ _LOCK = (
 """Locks all applications of the legal entity in the same order, because an approval closes the others."""
 
 
-async def lock_application(work: Work, application_id: str) -> Application:
+async def lock_application(tx: Transaction, application_id: str) -> Application:
     """One application, locked together with the others of the same legal entity. Raises NotFound."""
-    rows = await work.rows(_LOCK, id=application_id)
+    rows = await tx.rows(_LOCK, id=application_id)
     return from_row(Application, found(next((r for r in rows if r.id == application_id), None)))
 
 
-async def save_application(work: Work, application: Application) -> None:
+async def save_application(tx: Transaction, application: Application) -> None:
     """Save the application."""
-    await work.save(applications, to_row(applications, application, updated_at=work.now))
+    await tx.save(applications, to_row(applications, application, updated_at=tx.now))
 
 
 _LOCK_LIVE = (
@@ -170,16 +170,16 @@ _LOCK_LIVE = (
 
 
 async def lock_live_applications(
-    work: Work, identifiers: Sequence[str], *, but: Sequence[str]
+    tx: Transaction, identifiers: Sequence[str], *, but: Sequence[str]
 ) -> list[Application]:
     """The applications in progress of these legal entities, locked. ``but``: ids to leave out."""
-    rows = await work.rows(_LOCK_LIVE, identifiers=identifiers, but=but)
+    rows = await tx.rows(_LOCK_LIVE, identifiers=identifiers, but=but)
     return [from_row(Application, row) for row in rows]
 
 
-async def count_in_progress(work: Work, applicant: Subject) -> int:
+async def count_in_progress(tx: Transaction, applicant: Subject) -> int:
     """The number of applications in progress that a person has submitted."""
-    count: int = await work.value(
+    count: int = await tx.value(
         "SELECT count(*) FROM applications WHERE applicant = :applicant AND status = ANY (:live)",
         applicant=str(applicant),
         live=sorted(LIVE),
@@ -187,11 +187,11 @@ async def count_in_progress(work: Work, applicant: Subject) -> int:
     return count
 
 
-async def ids_unsigned(work: Work) -> Sequence[str]:
+async def ids_unsigned(tx: Transaction) -> Sequence[str]:
     """The ids of the approved applications whose term for the signature has ended."""
-    rows = await work.rows(
+    rows = await tx.rows(
         "SELECT id FROM applications WHERE status = 'approved' AND signature_due_on < :today ORDER BY id",
-        today=work.today,
+        today=tx.today,
     )
     return [row.id for row in rows]
 
@@ -201,34 +201,36 @@ _TO_REMIND = (
 )
 
 
-async def ids_to_remind(work: Work) -> Sequence[str]:
+async def ids_to_remind(tx: Transaction) -> Sequence[str]:
     """The ids of the applications that are late, or whose term for the signature ends soon, if nobody was told."""
-    return [row.id for row in await work.rows(_TO_REMIND)]
+    return [row.id for row in await tx.rows(_TO_REMIND)]
 
 
 _NEXT_REMINDER = select(func.min(_REMINDED_ON)).where(_WAITS)
 
 
-async def next_reminder_on(work: Work) -> date | None:
+async def next_reminder_on(tx: Transaction) -> date | None:
     """The day on which the next application is late or needs a reminder. None if there is none."""
-    day: date | None = await work.value(_NEXT_REMINDER)
+    day: date | None = await tx.value(_NEXT_REMINDER)
     return day
 
 
-async def first_signature_due_on(work: Work) -> date | None:
+async def first_signature_due_on(tx: Transaction) -> date | None:
     """The earliest last day for a signature among the approved applications. None if there are none."""
-    day: date | None = await work.value(
+    day: date | None = await tx.value(
         "SELECT min(signature_due_on) FROM applications WHERE status = 'approved'"
     )
     return day
 
 
-_FILES = Shelf(application_documents, application_chunks)
+_FILES = FileStore(application_documents, application_chunks)
 
 
-async def add_document(work: Work, application_id: str, title: str, upload: Upload) -> StoredFile:
+async def add_document(
+    tx: Transaction, application_id: str, title: str, upload: Upload
+) -> StoredFile:
     """Save a document. Returns its row."""
-    return await _FILES.add(work, title, upload, application_id=application_id, content=b"")
+    return await _FILES.add(tx, title, upload, application_id=application_id, content=b"")
 
 
 @dataclass(frozen=True, slots=True)
@@ -240,9 +242,9 @@ class DocumentToSend:
     content: bytes | None
 
 
-async def get_document(reading: Reading, application_id: str, document_id: str) -> DocumentToSend:
+async def get_document(db: Reader, application_id: str, document_id: str) -> DocumentToSend:
     """A document of an application. Raises NotFound."""
-    row = await reading.row(
+    row = await db.row(
         "SELECT title, size, content FROM application_documents WHERE id = :id AND application_id = :application_id",
         id=document_id,
         application_id=application_id,
@@ -250,20 +252,20 @@ async def get_document(reading: Reading, application_id: str, document_id: str) 
     return from_row(DocumentToSend, found(row))
 
 
-async def count_documents(work: Work, application_id: str) -> int:
+async def count_documents(tx: Transaction, application_id: str) -> int:
     """The number of documents of an application."""
-    count: int = await work.value(
+    count: int = await tx.value(
         "SELECT count(*) FROM application_documents WHERE application_id = :application_id",
         application_id=application_id,
     )
     return count
 
 
-async def list_documents(reading: Reading, application_id: str) -> list[StoredFile]:
+async def list_documents(db: Reader, application_id: str) -> list[StoredFile]:
     """The documents of an application without their contents, oldest first."""
     return from_rows(
         StoredFile,
-        await reading.rows(
+        await db.rows(
             """
         SELECT id, title, size, sha256, uploaded_at FROM application_documents
         WHERE application_id = :application_id ORDER BY id
@@ -273,20 +275,22 @@ async def list_documents(reading: Reading, application_id: str) -> list[StoredFi
     )
 
 
-async def keep_version(work: Work, number: int, in_force_on: date, text_digest: str) -> None:
+async def save_version_copy(
+    tx: Transaction, number: int, in_force_on: date, text_digest: str
+) -> None:
     """Store a version. Storing it again changes nothing."""
     row = {"number": number, "in_force_on": in_force_on, "text_digest": text_digest}
-    await work.save(convention_versions, row)
+    await tx.save(convention_versions, row)
 
 
-async def find_text_to_sign(work: Work) -> SignedText | None:
+async def find_text_to_sign(tx: Transaction) -> SignedText | None:
     """The version in force today, or the first one before its first day. None if no text is published."""
-    row = await work.row(
+    row = await tx.row(
         """
         SELECT number, text_digest FROM convention_versions
         WHERE in_force_on <= :today OR number = :first ORDER BY number DESC LIMIT 1
         """,
-        today=work.today,
+        today=tx.today,
         first=FOUNDING_VERSION,
     )
     return SignedText(*row) if row else None
@@ -295,13 +299,13 @@ async def find_text_to_sign(work: Work) -> SignedText | None:
 _SIGNED = select(applications.c.signed_text).where(applications.c.id == bindparam("id"))
 
 
-async def find_signed_text(work: Work, accession: Period) -> SignedText | None:
+async def find_signed_text(tx: Transaction, accession: Period) -> SignedText | None:
     """What a unit signed to begin this period. None if that was not recorded, as for a member from a list."""
     if accession.basis is AccessionBasis.FOUNDING:
-        row = await work.row(
+        row = await tx.row(
             "SELECT number, text_digest FROM convention_versions WHERE number = :number",
             number=FOUNDING_VERSION,
         )
         return SignedText(*row) if row else None
-    signed: SignedText | None = await work.value(_SIGNED, id=accession.application_id)
+    signed: SignedText | None = await tx.value(_SIGNED, id=accession.application_id)
     return signed

@@ -10,7 +10,7 @@ from sqlalchemy import Row
 from services.membership.bulletins import store, usecases
 from services.membership.bulletins.domain import Edition, Movement
 from services.membership.bulletins.errors import EditionUnknown
-from services.membership.members.api import CurrentDesk
+from services.membership.members.api import CurrentContext
 from services.membership.register.api import REGISTRAR_OF_PUBLIC, VISIBLE
 from services.membership.register.domain.register import why_empty
 from services.membership.register.errors import DayInTheFuture
@@ -18,7 +18,7 @@ from services.membership.register.store import register
 from shared.http.access import SIGNED_IN
 from shared.http.declarations import declares
 from shared.http.paging import CurrentPager, Page
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.http.spreadsheet import CSV, CSV_RESPONSE, as_csv
 from shared.http.strict import Body, Day, Prose
 from shared.http.views import View, sent
@@ -27,7 +27,7 @@ from shared.kernel.headers import prefers
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
 from shared.kernel.versions import Outdated
 
-register_router = APIRouter(prefix="/v1/register", tags=["register"], route_class=WorkRoute)
+register_router = APIRouter(prefix="/v1/register", tags=["register"], route_class=ServiceRoute)
 
 Head = Annotated[
     str,
@@ -97,7 +97,7 @@ class CallerOut(View):
 @register_router.get("", dependencies=[Depends(VISIBLE)], summary="Summary of the register")
 @declares(DayInTheFuture)
 async def read_register(
-    desk: CurrentDesk,
+    ctx: CurrentContext,
     as_of: Annotated[
         Day | None, Query(description="Show the end of this day, as known now. Default: today.")
     ] = None,
@@ -106,22 +106,22 @@ async def read_register(
 
     Before its first entry, the register is empty and `explanation` says so.
     """
-    row = await register.read_register(desk.reading, as_of)
+    row = await register.read_register(ctx.db, as_of)
     empty = why_empty(row.as_of, first_change_on=row.first_change_on, today=row.today)
     sectors = row.sectors or REFERENCE_RULEBOOK.sectors
     return RegisterOut.from_row(
         row,
         object="register",
-        url=f"{desk.url}/v1/register",
+        url=f"{ctx.url}/v1/register",
         sector_counts=dict.fromkeys((s.key for s in sectors), 0) | (row.sector_counts or {}),
         explanation=empty._asdict() if empty and not row.members_count else None,
     )
 
 
 @register_router.get("/growth", dependencies=[Depends(VISIBLE)], summary="Members over the years")
-async def read_growth(desk: CurrentDesk) -> GrowthOut:
+async def read_growth(ctx: CurrentContext) -> GrowthOut:
     """The number of members at the end of each day on which it changed, as known now."""
-    rows = await desk.reading.rows(register.GROWTH)
+    rows = await ctx.db.rows(register.GROWTH)
     return GrowthOut(points=[PointOut(on=row.on, members_count=row.members_count) for row in rows])
 
 
@@ -129,7 +129,7 @@ async def read_growth(desk: CurrentDesk) -> GrowthOut:
     "/movements", dependencies=[Depends(VISIBLE)], summary="Changes of the register"
 )
 async def list_movements(
-    desk: CurrentDesk,
+    ctx: CurrentContext,
     pager: CurrentPager,
     after_version: Annotated[
         int, Query(ge=0, lt=2**31, description="Only changes with a higher register version.")
@@ -141,7 +141,7 @@ async def list_movements(
 ) -> Page[MovementOut]:
     """Public changes by register version, oldest first unless `latest_first` is true."""
     return await pager.page(
-        desk.reading,
+        ctx.db,
         store.public_movements(latest_first=latest_first, by_day=by_day),
         lambda row: MovementOut.from_row(row, object="movement"),
         after_version=after_version,
@@ -151,12 +151,12 @@ async def list_movements(
 @register_router.get(
     "/caller", dependencies=[Depends(SIGNED_IN)], summary="Whether the association knows you"
 )
-async def read_caller(desk: CurrentDesk) -> CallerOut:
+async def read_caller(ctx: CurrentContext) -> CallerOut:
     """Sign-in by e-mail asks this if strangers want very many codes. People whom the association knows still get theirs."""
-    return CallerOut(is_known=await store.is_known(desk.reading, desk.actor))
+    return CallerOut(is_known=await store.is_known(ctx.db, ctx.actor))
 
 
-router = APIRouter(prefix="/v1/bulletins", tags=["bulletins"], route_class=WorkRoute)
+router = APIRouter(prefix="/v1/bulletins", tags=["bulletins"], route_class=ServiceRoute)
 
 T = TypeVar("T", bound=View)
 
@@ -219,10 +219,10 @@ class PublishErratum(Body):
 
 
 @router.get("", dependencies=[Depends(VISIBLE)], summary="Bulletins")
-async def list_bulletins(desk: CurrentDesk, pager: CurrentPager) -> Page[BulletinSummaryOut]:
+async def list_bulletins(ctx: CurrentContext, pager: CurrentPager) -> Page[BulletinSummaryOut]:
     """Newest first."""
     return await pager.page(
-        desk.reading, store.EDITIONS, lambda row: _shown(BulletinSummaryOut, row, desk.url)
+        ctx.db, store.EDITIONS, lambda row: _shown(BulletinSummaryOut, row, ctx.url)
     )
 
 
@@ -235,10 +235,10 @@ async def list_bulletins(desk: CurrentDesk, pager: CurrentPager) -> Page[Bulleti
 )
 @declares(EditionUnknown)
 async def read_bulletin(
-    number: Number, desk: CurrentDesk, response: Response, accept: Annotated[str, Header()] = ""
+    number: Number, ctx: CurrentContext, response: Response, accept: Annotated[str, Header()] = ""
 ) -> BulletinOut | Response:
     """JSON, or CSV if `Accept` prefers `text/csv`."""
-    row = await store.get_edition(desk.reading, number)
+    row = await store.get_edition(ctx.db, number)
     if prefers(accept, CSV):
         return Response(
             _csv(row.content),
@@ -246,7 +246,7 @@ async def read_bulletin(
             headers={"Vary": "Accept"},
         )
     response.headers["Vary"] = "Accept"
-    return _bulletin(row, desk.url)
+    return _bulletin(row, ctx.url)
 
 
 @router.post(
@@ -256,11 +256,11 @@ async def read_bulletin(
     summary="Publish an erratum to a bulletin",
 )
 @declares(EditionUnknown, NotFound, Outdated)
-async def publish_erratum(number: Number, body: PublishErratum, desk: CurrentDesk) -> BulletinOut:
+async def publish_erratum(number: Number, body: PublishErratum, ctx: CurrentContext) -> BulletinOut:
     """The erratum is a new numbered edition. The edition that it corrects stays, and names it in `errata`."""
     correction = body.correction_zh, body.correction_en
-    erratum = await usecases.publish_erratum(desk.work, number, *correction)
-    return _bulletin(await store.get_edition(desk.work, erratum), desk.url)
+    erratum = await usecases.publish_erratum(ctx.tx, number, *correction)
+    return _bulletin(await store.get_edition(ctx.tx, erratum), ctx.url)
 
 
 def _bulletin(row: Row[Any], url: str) -> BulletinOut:

@@ -43,7 +43,7 @@ from services.membership.register.usecases import (
     tell_second,
 )
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Role, Subject
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
@@ -53,154 +53,158 @@ WITHDRAWAL_TERM = "withdrawal.notice_term"
 
 
 async def withdraw(
-    work: Work,
+    tx: Transaction,
     member_id: str,
     effective_on: date | None,
     by: Actor,
     expected: Expected = ANY_VERSION,
 ) -> None:
     """Withdraw from the convention, at once or on a later day (Art. 28)."""
-    register = await lock_register(work)
-    member = await members.lock_member(work, member_id, expected)
-    rulebook = await rulebook_in_force(work)
+    register = await lock_register(tx)
+    member = await members.lock_member(tx, member_id, expected)
+    rulebook = await rulebook_in_force(tx)
     happened = member.announce_withdrawal(
         new_id("end"), effective_on, rulebook.wait(WITHDRAWAL_TERM), register.moment
     )
     on = next(f.effective_on for f in happened if isinstance(f, EndingAnnounced | PeriodEnded))
-    await tell_unit(work, member, by, ["withdrawal"], on)
-    await tell_registrars_of_withdrawal(work, member, "withdrawal", on)
+    await tell_unit(tx, member, by, ["withdrawal"], on)
+    await tell_registrars_of_withdrawal(tx, member, "withdrawal", on)
     await register.enter((member, happened))
 
 
 async def merge_members(
-    work: Work, member_id: str, successor_id: str, act: RegisteredAct, expected: Expected
+    tx: Transaction, member_id: str, successor_id: str, act: RegisteredAct, expected: Expected
 ) -> None:
     """End a membership because the unit merges into another member, once the days to object are over.
 
     Only the ending gets a register version. It names the successor, whose own membership does not
     change.
     """
-    register = await lock_register(work)
-    member = await members.lock_member(work, member_id, expected)
+    register = await lock_register(tx)
+    member = await members.lock_member(tx, member_id, expected)
     try:
-        successor = await members.get_member(work, successor_id)
+        successor = await members.get_member(tx, successor_id)
     except NotFound:
         raise SuccessorNotMember from None
-    awaited = await members.mergers_into(work, member.id)
-    act = under_house_rules(act, await rulebook_in_force(work))
+    awaited = await members.mergers_into(tx, member.id)
+    act = under_house_rules(act, await rulebook_in_force(tx))
     happened = merge(member, successor, new_id("end"), act, awaited.values(), register.moment)
-    await tell_of_ending(work, member, Ending.MERGED)
+    await tell_of_ending(tx, member, Ending.MERGED)
     await register.enter((member, happened))
 
 
 async def dissolve_member(
-    work: Work, member_id: str, act: RegisteredAct, dissolved_on: date | None, expected: Expected
+    tx: Transaction,
+    member_id: str,
+    act: RegisteredAct,
+    dissolved_on: date | None,
+    expected: Expected,
 ) -> None:
     """End a membership because the unit ceases to exist, once the days to object are over."""
-    register = await lock_register(work)
-    member = await members.lock_member(work, member_id, expected)
-    awaited = await members.mergers_into(work, member.id)
-    act = under_house_rules(act, await rulebook_in_force(work))
+    register = await lock_register(tx)
+    member = await members.lock_member(tx, member_id, expected)
+    awaited = await members.mergers_into(tx, member.id)
+    act = under_house_rules(act, await rulebook_in_force(tx))
     happened = dissolve(member, new_id("end"), act, dissolved_on, awaited.values(), register.moment)
-    await tell_of_ending(work, member, Ending.DISSOLVED)
+    await tell_of_ending(tx, member, Ending.DISSOLVED)
     await register.enter((member, happened))
 
 
 async def record_withdrawal(
-    work: Work, member_id: str, act: RegisteredAct, expected: Expected
+    tx: Transaction, member_id: str, act: RegisteredAct, expected: Expected
 ) -> None:
     """Enter the withdrawal of a unit that declared it in writing. It ends like a dissolution: another registrar confirms it."""
-    register = await lock_register(work)
-    member = await members.lock_member(work, member_id, expected)
-    rulebook = await rulebook_in_force(work)
+    register = await lock_register(tx)
+    member = await members.lock_member(tx, member_id, expected)
+    rulebook = await rulebook_in_force(tx)
     notice, act = rulebook.wait(WITHDRAWAL_TERM), under_house_rules(act, rulebook)
     happened = withdraw_in_writing(member, new_id("end"), act, notice, register.moment)
-    await tell_of_ending(work, member, Ending.WITHDRAWN)
+    await tell_of_ending(tx, member, Ending.WITHDRAWN)
     await register.enter((member, happened))
 
 
 async def retract_ending(
-    work: Work, member_id: str, kind: Ending, by: Actor, expected: Expected = ANY_VERSION
+    tx: Transaction, member_id: str, kind: Ending, by: Actor, expected: Expected = ANY_VERSION
 ) -> None:
     """Call off a pending withdrawal, merger or dissolution. A unit can take back its withdrawal until the end of its day."""
-    register = await lock_register(work)
-    member = await members.lock_member(work, member_id, expected)
+    register = await lock_register(tx)
+    member = await members.lock_member(tx, member_id, expected)
     happened = retract(member, kind, register.moment, by_registrar=by.has(Role.REGISTRAR))
     if not any(isinstance(fact, EndingNotified) for fact in happened):  # else it hears of that
-        await tell_unit(work, member, by, ["withdrawal_retraction"])
+        await tell_unit(tx, member, by, ["withdrawal_retraction"])
     if not by.has(Role.REGISTRAR):
-        await tell_registrars_of_withdrawal(work, member, "withdrawal_retraction", work.today)
+        await tell_registrars_of_withdrawal(tx, member, "withdrawal_retraction", tx.today)
     await register.enter((member, happened))
 
 
 async def confirm_ending(
-    work: Work, ending_id: str, registrar: Subject, reasons: str | None
+    tx: Transaction, ending_id: str, registrar: Subject, reasons: str | None
 ) -> None:
     """Confirm what another registrar has entered about an ending."""
-    register = await lock_register(work)
-    member = await _member_of(work, ending_id)
-    rulebook = await rulebook_in_force(work)
+    register = await lock_register(tx)
+    member = await _member_of(tx, ending_id)
+    rulebook = await rulebook_in_force(tx)
     confirmation = Confirmation(
         registrar, reasons, rulebook.has_four_eyes, rulebook.wait(OBJECTION_TERM)
     )
     happened = confirm(member, ending_id, confirmation, register.moment)
     if rulebook.has_four_eyes:
-        ending = await store.get_parties(work, ending_id)
-        await check_no_interest(work, registrar, ending.member_id, ending.successor_id)
+        ending = await store.get_parties(tx, ending_id)
+        await check_no_interest(tx, registrar, ending.member_id, ending.successor_id)
     await register.enter((member, happened))
-    await correct_reversed_ending(work, member, happened)
+    await correct_reversed_ending(tx, member, happened)
 
 
-async def object_to_ending(work: Work, ending_id: str, objection: Objection) -> None:
+async def object_to_ending(tx: Transaction, ending_id: str, objection: Objection) -> None:
     """Object to an ending, as the unit itself or as its successor. A registrar must then decide again."""
-    register = await lock_register(work)
-    member = await _member_of(work, ending_id, objection.member_id)
+    register = await lock_register(tx)
+    member = await _member_of(tx, ending_id, objection.member_id)
     await register.enter((member, object_to(member, ending_id, objection, register.moment)))
 
 
-async def reverse_ending(work: Work, ending_id: str, reversal: Reversal) -> None:
+async def reverse_ending(tx: Transaction, ending_id: str, reversal: Reversal) -> None:
     """Put right an ending that took effect by mistake. The rulebook says whether a second registrar must agree."""
-    register = await lock_register(work)
-    member = await _member_of(work, ending_id)
-    four_eyes = (await rulebook_in_force(work)).has_four_eyes
+    register = await lock_register(tx)
+    member = await _member_of(tx, ending_id)
+    four_eyes = (await rulebook_in_force(tx)).has_four_eyes
     happened = reverse(member, ending_id, reversal, register.moment, has_four_eyes=four_eyes)
     if not happened:
-        await tell_second(work, "reversal", f"endings/{ending_id}", member)
+        await tell_second(tx, "reversal", f"endings/{ending_id}", member)
     await register.enter((member, happened))
-    await correct_reversed_ending(work, member, happened)
+    await correct_reversed_ending(tx, member, happened)
 
 
-async def retract_reversal(work: Work, ending_id: str) -> None:
+async def retract_reversal(tx: Transaction, ending_id: str) -> None:
     """Take back or decline a reversal that waits for a second registrar."""
-    await lock_register(work)
-    member = await _member_of(work, ending_id)
+    await lock_register(tx)
+    member = await _member_of(tx, ending_id)
     take_back_reversal(member, ending_id)
-    await members.save_members(work, member)
+    await members.save_members(tx, member)
 
 
-async def cancel_membership(work: Work, member_id: str, cancellation: Cancellation) -> None:
+async def cancel_membership(tx: Transaction, member_id: str, cancellation: Cancellation) -> None:
     """End a membership by the decision in a case (Art. 23). A repeated event changes nothing."""
-    register = await lock_register(work)
-    member = await members.lock_member(work, member_id)
+    register = await lock_register(tx)
+    member = await members.lock_member(tx, member_id)
     happened = expel(member, new_id("end"), cancellation, register.moment)
     await register.enter((member, happened))
 
 
-async def stay_cancellation(work: Work, member_id: str, case_id: str) -> None:
+async def stay_cancellation(tx: Transaction, member_id: str, case_id: str) -> None:
     """Let a cancellation wait until its case confirms or annuls it (Art. 23)."""
-    register = await lock_register(work)
-    member = await members.lock_member(work, member_id)
+    register = await lock_register(tx)
+    member = await members.lock_member(tx, member_id)
     await register.enter((member, stay(member, case_id, register.moment)))
 
 
-async def annul_cancellation(work: Work, member_id: str, annulment: Annulment) -> None:
+async def annul_cancellation(tx: Transaction, member_id: str, annulment: Annulment) -> None:
     """Annul a cancellation: the unit never ceased, or is a member again from a given day (Art. 23)."""
-    register = await lock_register(work)
-    member = await members.lock_member(work, member_id)
+    register = await lock_register(tx)
+    member = await members.lock_member(tx, member_id)
     happened = annul(member, annulment, new_id("per"), register.moment)
     await register.enter((member, happened))
 
 
-async def _member_of(work: Work, ending_id: str, concerned: str | None = None) -> Member:
-    ending = await store.get_parties(work, ending_id, concerned)
-    return await members.lock_member(work, ending.member_id)
+async def _member_of(tx: Transaction, ending_id: str, concerned: str | None = None) -> Member:
+    ending = await store.get_parties(tx, ending_id, concerned)
+    return await members.lock_member(tx, ending.member_id)

@@ -15,7 +15,7 @@ from services.membership.imports.usecases.imports import CSV
 from services.membership.imports.usecases.workbooks import XLSX
 from services.membership.mandates import store as mandates
 from services.membership.mandates.api.claim_codes import ImportId
-from services.membership.members.api import CurrentDesk
+from services.membership.members.api import CurrentContext
 from services.membership.register.api import REGISTRAR
 from shared.contracts.base import SectorKey
 from shared.db.rulebooks import rulebook_in_force
@@ -23,14 +23,17 @@ from shared.http.bodies import BodyRule
 from shared.http.declarations import declares
 from shared.http.paging import CurrentPager, Page
 from shared.http.problems import InvalidRequest
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.http.strict import Day
 from shared.http.views import SubjectOut, View
 from shared.kernel.list_columns import NAMES
 from shared.kernel.rulebook import SectorUnknown
 
 router = APIRouter(
-    prefix="/v1/imports", tags=["imports"], dependencies=[Depends(REGISTRAR)], route_class=WorkRoute
+    prefix="/v1/imports",
+    tags=["imports"],
+    dependencies=[Depends(REGISTRAR)],
+    route_class=ServiceRoute,
 )
 
 FILE_TYPES = (
@@ -191,7 +194,7 @@ class ImportRowOut(View):
 @declares(SectorUnknown, location=True)
 async def import_members(
     request: Request,
-    desk: CurrentDesk,
+    ctx: CurrentContext,
     dry_run: Annotated[bool, Query(description="Check the file without writing anything.")] = False,
     has_changes: Annotated[
         bool, Query(description="The list changes members instead of adding them.")
@@ -229,15 +232,15 @@ async def import_members(
     replaced only with `seen`. The registrars get a notice if rows were skipped.
     """
     if sector is not None:
-        (await rulebook_in_force(desk.work)).check_sectors([sector], "?sector")
+        (await rulebook_in_force(ctx.tx)).check_sectors([sector], "?sector")
     for_all = {"sectors": sector, "acceded_on": acceded_on}
     if not (file := await request.body()):
         raise InvalidRequest(errors=[{"pointer": "", "code": "missing"}])
     import_id = await store.add_import(
-        desk.work,
+        ctx.tx,
         file,
         imports.media_type_of(file),
-        desk.own_subject,
+        ctx.own_subject,
         dry_run=dry_run,
         has_changes=has_changes,
         with_extras=with_extras,
@@ -245,32 +248,32 @@ async def import_members(
         seen=seen,
         for_all={name: str(value) for name, value in for_all.items() if value},
     )
-    return desk.created(await read_import(import_id, desk))
+    return ctx.created(await read_import(import_id, ctx))
 
 
 @router.get("", summary="Imports")
-async def list_imports(desk: CurrentDesk, pager: CurrentPager) -> Page[ImportOut]:
+async def list_imports(ctx: CurrentContext, pager: CurrentPager) -> Page[ImportOut]:
     """Those of all registrars, latest first."""
-    return await pager.page(desk.reading, store.ALL, lambda row: _import(row, desk.url))
+    return await pager.page(ctx.db, store.ALL, lambda row: _import(row, ctx.url))
 
 
 @router.get("/{import_id}", summary="An import")
-async def read_import(import_id: ImportId, desk: CurrentDesk) -> ImportOut:
+async def read_import(import_id: ImportId, ctx: CurrentContext) -> ImportOut:
     """The status and the progress of an import."""
-    return _import(await mandates.get_import(desk.reading, import_id), desk.url)
+    return _import(await mandates.get_import(ctx.db, import_id), ctx.url)
 
 
 @router.get("/{import_id}/rows", summary="An import's rows")
 async def list_import_rows(
     import_id: ImportId,
-    desk: CurrentDesk,
+    ctx: CurrentContext,
     pager: CurrentPager,
     only_refused: Annotated[bool, Query()] = False,
 ) -> Page[ImportRowOut]:
     """The result of each row, in the order of the file, once the import is finished."""
-    names = (await mandates.get_import(desk.reading, import_id)).columns
+    names = (await mandates.get_import(ctx.db, import_id)).columns
     return await pager.page(
-        desk.reading,
+        ctx.db,
         store.REFUSED_ROWS if only_refused else store.IMPORT_ROWS,
         lambda row: _row_out(row, names),
         id=import_id,

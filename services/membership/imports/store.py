@@ -15,7 +15,7 @@ from services.membership.register.tables import members, register_changes
 from shared.db.database import Database
 from shared.db.pagination import paginated
 from shared.db.rows import from_optional_row, from_rows, to_row
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Subject
 from shared.kernel.ids import new_id
 
@@ -54,7 +54,7 @@ class RowReport:
 
 
 async def add_import(
-    work: Work,
+    tx: Transaction,
     file: bytes,
     media_type: str,
     requested_by: Subject,
@@ -72,7 +72,7 @@ async def add_import(
     ``joins_today``: see ``joining_today``. ``seen``: the import whose report the registrar has read.
     """
     import_id = new_id("imp")
-    await work.add(
+    await tx.add(
         imports,
         {
             "id": import_id,
@@ -86,16 +86,16 @@ async def add_import(
             "file": file,
             "media_type": media_type,
             "requested_by": requested_by,
-            "created_at": work.now,
-            "updated_at": work.now,
+            "created_at": tx.now,
+            "updated_at": tx.now,
         },
     )
     return import_id
 
 
-async def first_unfinished_at(work: Work) -> datetime | None:
+async def first_unfinished_at(tx: Transaction) -> datetime | None:
     """When the first import that has not finished was requested, or None."""
-    instant: datetime | None = await work.value(
+    instant: datetime | None = await tx.value(
         "SELECT min(created_at) FROM imports WHERE status IN ('queued', 'checking')"
     )
     return instant
@@ -134,40 +134,38 @@ async def next_unfinished(database: Database) -> AsyncIterator[ImportJob | None]
     Imports with fewer attempts come first. The new attempt is committed before the import runs, so
     that it counts even if the file crashes the process. The results of a check that was interrupted are deleted.
     """
-    async with database.read() as reading:  # without a transaction, each statement is committed
-        unfinished = await reading.rows(
+    async with database.read() as db:  # without a transaction, each statement is committed
+        unfinished = await db.rows(
             "SELECT id FROM imports WHERE status IN ('queued', 'checking') ORDER BY attempts, id LIMIT 10"
         )
         for waiting in unfinished:
-            is_locked = await reading.value(
+            is_locked = await db.value(
                 "SELECT pg_try_advisory_lock(hashtextextended(:id, 0))", id=waiting.id
             )
             if not is_locked:
                 continue
             try:
-                await reading.rows(
+                await db.rows(
                     """
                     DELETE FROM import_rows
                     WHERE import_id = :id AND EXISTS (SELECT FROM imports WHERE id = :id AND rows_written = 0)
                     """,
                     id=waiting.id,
                 )
-                yield from_optional_row(ImportJob, await reading.row(_BEGIN, import_id=waiting.id))
+                yield from_optional_row(ImportJob, await db.row(_BEGIN, import_id=waiting.id))
             finally:
-                await reading.rows(
-                    "SELECT pg_advisory_unlock(hashtextextended(:id, 0))", id=waiting.id
-                )
+                await db.rows("SELECT pg_advisory_unlock(hashtextextended(:id, 0))", id=waiting.id)
             return
         yield None
 
 
 async def save_checked(
-    work: Work, import_id: str, total: int, checked: int, reports: Sequence[RowReport] = ()
+    tx: Transaction, import_id: str, total: int, checked: int, reports: Sequence[RowReport] = ()
 ) -> None:
     """Save the results of some rows, how many rows the file has, and how many were checked."""
     shown = (report for report in reports if not report.is_unchanged)
-    await work.add(import_rows, *(to_row(import_rows, r, import_id=import_id) for r in shown))
-    await work.run(
+    await tx.add(import_rows, *(to_row(import_rows, r, import_id=import_id) for r in shown))
+    await tx.run(
         "UPDATE imports SET rows_total = :total, rows_checked = :checked, updated_at = :now WHERE id = :id",
         id=import_id,
         total=total,
@@ -176,13 +174,13 @@ async def save_checked(
 
 
 async def save_written(
-    work: Work, import_id: str, before: int, count: int, reports: Sequence[RowReport]
+    tx: Transaction, import_id: str, before: int, count: int, reports: Sequence[RowReport]
 ) -> None:
     """Save the results among the ``count`` rows of this transaction. ``before``: how many were written before.
 
     Raises Overtaken if another process has written them. Call it under the lock of the register.
     """
-    updated = await work.value(
+    updated = await tx.value(
         """
         UPDATE imports SET rows_written = :after, updated_at = :now
         WHERE id = :id AND status IN ('queued', 'checking') AND rows_written = :before
@@ -194,12 +192,12 @@ async def save_written(
     )
     if updated is None:
         raise Overtaken
-    await save_rows(work, import_id, reports)
+    await save_rows(tx, import_id, reports)
 
 
-async def save_rows(work: Work, import_id: str, reports: Sequence[RowReport]) -> None:
+async def save_rows(tx: Transaction, import_id: str, reports: Sequence[RowReport]) -> None:
     """Save the results of rows that were checked before."""
-    await work.save(import_rows, *(to_row(import_rows, r, import_id=import_id) for r in reports))
+    await tx.save(import_rows, *(to_row(import_rows, r, import_id=import_id) for r in reports))
 
 
 @dataclass(frozen=True, slots=True)
@@ -221,22 +219,20 @@ _NEXT = (
 
 
 async def next_rows(
-    work: Work, import_id: str, most: int, *, line: int = 0, skip: int = 0
+    tx: Transaction, import_id: str, most: int, *, line: int = 0, skip: int = 0
 ) -> list[StoredRow]:
     """The checked rows of an import after this ``line``, without the first ``skip``."""
-    return from_rows(
-        StoredRow, await work.rows(_NEXT, id=import_id, most=most, line=line, skip=skip)
-    )
+    return from_rows(StoredRow, await tx.rows(_NEXT, id=import_id, most=most, line=line, skip=skip))
 
 
 _OF_MEMBERS = _ROWS.where(import_rows.c.member_id == any_(bindparam("members")))
 
 
 async def shown_changes(
-    work: Work, import_id: str, member_ids: Sequence[str]
+    tx: Transaction, import_id: str, member_ids: Sequence[str]
 ) -> dict[str, tuple[ListedChange, ...]]:
     """The old and new values that the report of an import shows for these members."""
-    rows = await work.rows(_OF_MEMBERS, id=import_id, members=member_ids)
+    rows = await tx.rows(_OF_MEMBERS, id=import_id, members=member_ids)
     return {row.member_id: row.changes for row in rows}
 
 
@@ -249,11 +245,11 @@ class JoinedUnit:
     opened_on: date
 
 
-async def joined_by(work: Work, import_id: str) -> list[JoinedUnit]:
+async def joined_by(tx: Transaction, import_id: str) -> list[JoinedUnit]:
     """The names and first days of the units that an import has made members, in the order of its list."""
     return from_rows(
         JoinedUnit,
-        await work.rows(
+        await tx.rows(
             """
         SELECT n.legal_name_zh, n.legal_name_en, p.opened_on FROM import_rows AS r
         JOIN imports AS i ON i.id = r.import_id
@@ -268,9 +264,9 @@ async def joined_by(work: Work, import_id: str) -> list[JoinedUnit]:
     )
 
 
-async def last_change(work: Work) -> int:
+async def last_change(tx: Transaction) -> int:
     """The version of the last change of the register."""
-    return int(await work.value("SELECT coalesce(max(version), 0) FROM register_changes"))
+    return int(await tx.value("SELECT coalesce(max(version), 0) FROM register_changes"))
 
 
 _CHANGED = (
@@ -289,9 +285,9 @@ _OVERTAKEN = _ROWS.where(
 )
 
 
-async def overtaken_rows(work: Work, import_id: str, since: int) -> list[StoredRow]:
+async def overtaken_rows(tx: Transaction, import_id: str, since: int) -> list[StoredRow]:
     """The checked rows whose units the register has changed after the version ``since``."""
-    return from_rows(StoredRow, await work.rows(_OVERTAKEN, id=import_id, since=since))
+    return from_rows(StoredRow, await tx.rows(_OVERTAKEN, id=import_id, since=since))
 
 
 _LAYOUT = (
@@ -304,22 +300,22 @@ _LAYOUT = (
 
 
 async def save_layout(
-    work: Work, import_id: str, left_out: Sequence[str], columns: Mapping[str, str]
+    tx: Transaction, import_id: str, left_out: Sequence[str], columns: Mapping[str, str]
 ) -> None:
     """Save what is not read in the file, and the names of the columns that are."""
-    await work.run(_LAYOUT, import_id=import_id, left_out=list(left_out), columns=dict(columns))
+    await tx.run(_LAYOUT, import_id=import_id, left_out=list(left_out), columns=dict(columns))
 
 
 async def finish_import(
-    work: Work, import_id: str, status: str, *, shows_rows: bool = False
+    tx: Transaction, import_id: str, status: str, *, shows_rows: bool = False
 ) -> int:
     """Delete the file, and what was read in the rows unless a dry run ``shows_rows``. Returns the number of refused rows."""
     if not shows_rows:
-        await work.run(
+        await tx.run(
             "UPDATE import_rows SET entry = NULL WHERE import_id = :id AND entry IS NOT NULL",
             id=import_id,
         )
-    refused: int = await work.value(
+    refused: int = await tx.value(
         """
         UPDATE imports
         SET status = :status, file = NULL, finished_at = :now, updated_at = :now,

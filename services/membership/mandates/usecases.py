@@ -44,79 +44,85 @@ from shared.contracts.membership import (
     MemberClaimCodeIssued,
 )
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Scope, Subject, subject_of
 from shared.kernel.ids import new_id
 from shared.kernel.versions import Expected
 
 
 async def appoint_representative(
-    work: Work, member_id: str, by: Actor, appointment: Appointment, expected: Expected
+    tx: Transaction, member_id: str, by: Actor, appointment: Appointment, expected: Expected
 ) -> tuple[Member, Mandate]:
     """Give a mandate. It is valid from now at the earliest."""
-    register = await lock_register(work)
-    member = await members.lock_member(work, member_id, expected)
+    register = await lock_register(tx)
+    member = await members.lock_member(tx, member_id, expected)
     mandate_id = new_id("rep")
-    await tell_unit(work, member, by, ["representative_appointed"])
-    happened = member.appoint(mandate_id, appointment, work.now, subject_of(by))
+    await tell_unit(tx, member, by, ["representative_appointed"])
+    happened = member.appoint(mandate_id, appointment, tx.now, subject_of(by))
     await register.enter((member, happened))
     given = mandate_of(member, mandate_id)
-    await follow_handover(work, register, member, given)
+    await follow_handover(tx, register, member, given)
     return member, given
 
 
 async def remove_representative(
-    work: Work, member_id: str, by: Actor, mandate_id: str, expected: Expected
+    tx: Transaction, member_id: str, by: Actor, mandate_id: str, expected: Expected
 ) -> tuple[Member, Mandate]:
     """End a mandate at once. Earlier acts under it stay valid."""
-    register = await lock_register(work)
-    member = await members.lock_member(work, member_id, expected)
-    await tell_unit(work, member, by, ["representative_removed"])
-    happened = member.remove(mandate_id, work.now, subject_of(by))
+    register = await lock_register(tx)
+    member = await members.lock_member(tx, member_id, expected)
+    await tell_unit(tx, member, by, ["representative_removed"])
+    happened = member.remove(mandate_id, tx.now, subject_of(by))
     await register.enter((member, happened))
     return member, mandate_of(member, mandate_id)
 
 
 async def set_reading(
-    work: Work, member_id: str, by: Actor, mandate_id: str, expected: Expected, *, reads_all: bool
+    tx: Transaction,
+    member_id: str,
+    by: Actor,
+    mandate_id: str,
+    expected: Expected,
+    *,
+    reads_all: bool,
 ) -> tuple[Member, Mandate]:
     """Let a system read what its unit reads, or take that back. Returns the mandate that it has from now on."""
-    register = await lock_register(work)
-    member = await members.lock_member(work, member_id, expected)
+    register = await lock_register(tx)
+    member = await members.lock_member(tx, member_id, expected)
     mandate, happened = domain.set_reading(
-        member, mandate_id, new_id("rep"), subject_of(by), work.now, reads_all=reads_all
+        member, mandate_id, new_id("rep"), subject_of(by), tx.now, reads_all=reads_all
     )
     if happened:
-        await tell_unit(work, member, by, ["representative_appointed"])
+        await tell_unit(tx, member, by, ["representative_appointed"])
         await register.enter((member, happened))
     return member, mandate
 
 
 async def revoke_representative(
-    work: Work, member_id: str, by: Actor, mandate_id: str, evidence: str, expected: Expected
+    tx: Transaction, member_id: str, by: Actor, mandate_id: str, evidence: str, expected: Expected
 ) -> tuple[Member, Mandate]:
     """End the mandate of a person who has left the unit, for a registrar. The unit and the person are told."""
-    register = await lock_register(work)
-    member = await members.lock_member(work, member_id, expected)
-    rulebook, revocation = await rulebook_in_force(work), Revocation(evidence, subject_of(by))
+    register = await lock_register(tx)
+    member = await members.lock_member(tx, member_id, expected)
+    rulebook, revocation = await rulebook_in_force(tx), Revocation(evidence, subject_of(by))
     happened = revoke(
         member, mandate_id, revocation, register.moment, has_four_eyes=rulebook.has_four_eyes
     )
     if not happened:
         path = f"members/{member.id}/representatives/{mandate_id}"
-        await tell_second(work, "revocation", path, member)
+        await tell_second(tx, "revocation", path, member)
     elif rulebook.has_four_eyes:
-        await check_no_interest(work, subject_of(by), member.id)
-    await tell_unit(work, member, by, ["representative_removed"] if happened else [])
+        await check_no_interest(tx, subject_of(by), member.id)
+    await tell_unit(tx, member, by, ["representative_removed"] if happened else [])
     await register.enter((member, happened))
     return member, mandate_of(member, mandate_id)
 
 
-async def complete_takeover(work: Work, member_id: str, by: Actor, expected: Expected) -> None:
+async def complete_takeover(tx: Transaction, member_id: str, by: Actor, expected: Expected) -> None:
     """Record that a new legal representative keeps the mandates, addresses and webhooks that it has not ended."""
-    register = await lock_register(work)
-    member = await members.lock_member(work, member_id, expected)
-    take_over(member, subject_of(by), work.now)
+    register = await lock_register(tx)
+    member = await members.lock_member(tx, member_id, expected)
+    take_over(member, subject_of(by), tx.now)
     await register.enter((member, ()))
 
 
@@ -136,27 +142,27 @@ IssuedCode = tuple[ClaimCode, str]
 
 
 async def issue_claim_code(
-    work: Work, member_id: str, registrar: Subject, lifetime: timedelta, reasons: str | None
+    tx: Transaction, member_id: str, registrar: Subject, lifetime: timedelta, reasons: str | None
 ) -> IssuedCode:
     """Issue a one-time code for the future legal representative of a member. It replaces earlier codes.
 
     If the member has a representative who can act for it, ``reasons`` are required, and the member is notified at once.
     """
-    await lock_register(work)  # so that no code of this member is redeemed meanwhile
-    member = await members.lock_member(work, member_id)
-    member.running(work.now)
-    if is_represented(member, work.now):
+    await lock_register(tx)  # so that no code of this member is redeemed meanwhile
+    member = await members.lock_member(tx, member_id)
+    member.running(tx.now)
+    if is_represented(member, tx.now):
         if not reasons:
             raise ReasonsMissing
-        await work.announce(MemberClaimCodeIssued(member_id=member_id, reasons=reasons))
-    await members.supersede(work, [member_id])
-    (issued,) = await _issue(work, _addressees(work, [member]), registrar, lifetime, reasons)
-    await tell_of_codes(work, issued[0].batch_id, member)
+        await tx.publish(MemberClaimCodeIssued(member_id=member_id, reasons=reasons))
+    await members.supersede(tx, [member_id])
+    (issued,) = await _issue(tx, _addressees(tx, [member]), registrar, lifetime, reasons)
+    await tell_of_codes(tx, issued[0].batch_id, member)
     return issued
 
 
 async def issue_claim_codes(
-    work: Work,
+    tx: Transaction,
     registrar: Subject,
     lifetime: timedelta,
     *,
@@ -170,23 +176,21 @@ async def issue_claim_codes(
     the particulars of each member, and its code. Raises NotFound and AllRepresented.
     """
     if import_id is not None:
-        await store.get_import(work, import_id)
-    await lock_register(work)
-    units = await store.unrepresented_members(
-        work, import_id, also_again=also_again or ends_earlier
-    )
+        await store.get_import(tx, import_id)
+    await lock_register(tx)
+    units = await store.unrepresented_members(tx, import_id, also_again=also_again or ends_earlier)
     if not units:
         raise AllRepresented
     if ends_earlier:
-        await members.supersede(work, [unit.id for unit in units])
+        await members.supersede(tx, [unit.id for unit in units])
     addressees = {unit.id: unit.legal_representative for unit in units}
-    issued = await _issue(work, addressees, registrar, lifetime)
-    await tell_of_codes(work, issued[0][0].batch_id)
+    issued = await _issue(tx, addressees, registrar, lifetime)
+    await tell_of_codes(tx, issued[0][0].batch_id)
     return list(zip(units, issued, strict=True))
 
 
 async def name_representatives(
-    work: Work,
+    tx: Transaction,
     register: LockedRegister,
     import_id: str,
     registrar: Subject,
@@ -198,18 +202,18 @@ async def name_representatives(
     ``registrar``: who requested the import. ``named``: the people by member id. They replace those of an earlier list. Members that have a
     representative are left out. The batch can be released after ``claim_codes.open_batch``.
     """
-    await members.supersede(work, list(named), only_named=True)
-    known = await members.get_members(work, list(named))
+    await members.supersede(tx, list(named), only_named=True)
+    known = await members.get_members(tx, list(named))
     people = {
         id: who
         for id, who in named.items()
-        if who and not has_real_representative(known[id], work.now)
+        if who and not has_real_representative(known[id], tx.now)
     }
     if not people:
         return
     issued = await _issue(
-        work,
-        _addressees(work, [known[id] for id in people]),
+        tx,
+        _addressees(tx, [known[id] for id in people]),
         registrar,
         lifetime,
         subjects=people,
@@ -217,42 +221,44 @@ async def name_representatives(
     )
     codes = [code for code, _ in issued]
     if codes[0].released_by is not None:
-        await _appoint_named(work, register, codes)
+        await _appoint_named(tx, register, codes)
 
 
-async def release_claim_codes(work: Work, batch_id: str, registrar: Subject) -> None:
+async def release_claim_codes(tx: Transaction, batch_id: str, registrar: Subject) -> None:
     """Let the codes of a batch be used, and appoint the people whom a list names.
 
     The releasing registrar must be another one than the issuer, and hold no mandate of these units.
     """
-    register = await lock_register(work)
-    issued_by, released_by = await store.get_batch_officers(work, batch_id)
+    register = await lock_register(tx)
+    issued_by, released_by = await store.get_batch_officers(tx, batch_id)
     check_release(issued_by, released_by, registrar)
-    if (await rulebook_in_force(work)).has_four_eyes:
+    if (await rulebook_in_force(tx)).has_four_eyes:
         await check_no_interest(
-            work, registrar, *await second_registrar.units_of_unreleased(work, batch_id)
+            tx, registrar, *await second_registrar.units_of_unreleased(tx, batch_id)
         )
-    await store.release_batch(work, batch_id, registrar)
-    await _appoint_named(work, register, await store.named_codes(work, batch_id))
+    await store.release_batch(tx, batch_id, registrar)
+    await _appoint_named(tx, register, await store.named_codes(tx, batch_id))
 
 
-async def _appoint_named(work: Work, register: LockedRegister, codes: Sequence[ClaimCode]) -> None:
-    known = await members.get_members(work, [code.member_id for code in codes])
+async def _appoint_named(
+    tx: Transaction, register: LockedRegister, codes: Sequence[ClaimCode]
+) -> None:
+    known = await members.get_members(tx, [code.member_id for code in codes])
     at = register.moment
     entries = [
         (known[code.member_id], appoint_named(code, known[code.member_id], new_id("rep"), at))
         for code in codes
     ]
     await register.enter(*(entry for entry in entries if entry[1]))
-    await store.save_codes(work, *codes)
+    await store.save_codes(tx, *codes)
 
 
 async def invite_representative(
-    work: Work, member_id: str, by: Subject, appointment: Appointment, lifetime: timedelta
+    tx: Transaction, member_id: str, by: Subject, appointment: Appointment, lifetime: timedelta
 ) -> IssuedCode:
     """Offer a mandate to the person who redeems the code. The subject of ``appointment`` stands for that person."""
-    member = await members.lock_member(work, member_id)
-    member.appoint("rep_trial", appointment, work.now, by)  # refuses what could not be accepted
+    member = await members.lock_member(tx, member_id)
+    member.appoint("rep_trial", appointment, tx.now, by)  # refuses what could not be accepted
     id, text = new_id("inv"), _new_code()
     code = ClaimCode(
         id,
@@ -261,55 +267,55 @@ async def invite_representative(
         batch_id=id,
         reasons=None,
         issued_by=by,
-        issued_at=work.now,
-        expires_at=work.now + lifetime,
+        issued_at=tx.now,
+        expires_at=tx.now + lifetime,
         released_by=by,
         invitation=appointment,
     )
-    await store.save_codes(work, code)
+    await store.save_codes(tx, code)
     return code, text
 
 
 async def claim_membership(
-    work: Work, code: str, claimer: Subject, name: str | None
+    tx: Transaction, code: str, claimer: Subject, name: str | None
 ) -> tuple[Member, Mandate]:
     """Redeem a code: the claimer gets the mandate of the invitation, or becomes the legal representative of the member.
 
     ``name`` defaults to the one in the invitation, or to that of the legal representative on the register, if it names one.
     """
     digest = digest_of(code)
-    await store.find_code(work, digest)  # before the lock, so that guesses do not hold it
-    register = await lock_register(work)
-    claimed = await store.find_code(work, digest, lock=True)
-    claimed.redeem(claimer, work.now)
-    member = await members.lock_member(work, claimed.member_id)
+    await store.find_code(tx, digest)  # before the lock, so that guesses do not hold it
+    register = await lock_register(tx)
+    claimed = await store.find_code(tx, digest, lock=True)
+    claimed.redeem(claimer, tx.now)
+    member = await members.lock_member(tx, claimed.member_id)
     mandate_id = new_id("rep")
-    check_still_needed(claimed, member, work.now)
+    check_still_needed(claimed, member, tx.now)
     if claimed.invitation is None:
-        known = addressee_of(claimed, member, work.today)
+        known = addressee_of(claimed, member, tx.today)
         if not (name or known):
             raise ParticularsNotValid([Problem("name", "missing")])
-        happened = member.claim(mandate_id, claimer, name or known, work.now)
+        happened = member.claim(mandate_id, claimer, name or known, tx.now)
     else:
-        if not may_act(member, claimed.issued_by, Scope.ALL, work.now):
+        if not may_act(member, claimed.issued_by, Scope.ALL, tx.now):
             raise ClaimCodeNotValid(reason="inviter_left")
         offered = claimed.invitation
         accepted = replace(offered, subject=claimer, name=name or offered.name)
-        happened = member.appoint(mandate_id, accepted, work.now, claimed.issued_by)
-        await tell_unit(work, member, Actor(claimed.issued_by), ["representative_appointed"])
-    await store.save_codes(work, claimed)
+        happened = member.appoint(mandate_id, accepted, tx.now, claimed.issued_by)
+        await tell_unit(tx, member, Actor(claimed.issued_by), ["representative_appointed"])
+    await store.save_codes(tx, claimed)
     await register.enter((member, happened))
     given = mandate_of(member, mandate_id)
-    await follow_handover(work, register, member, given)
+    await follow_handover(tx, register, member, given)
     return member, given
 
 
-def _addressees(work: Work, units: Sequence[Member]) -> dict[str, str]:
-    return {u.id: row_of(work.today, u.particulars).particulars.legal_representative for u in units}
+def _addressees(tx: Transaction, units: Sequence[Member]) -> dict[str, str]:
+    return {u.id: row_of(tx.today, u.particulars).particulars.legal_representative for u in units}
 
 
 async def _issue(
-    work: Work,
+    tx: Transaction,
     addressees: Mapping[str, str],
     registrar: Subject,
     lifetime: timedelta,
@@ -322,7 +328,7 @@ async def _issue(
     ``addressees``: the names of the legal representatives, by member id. ``subjects``: their accounts, if they are known.
     ``batch_id``: None for a new batch.
     """
-    needs_release = (await rulebook_in_force(work)).has_four_eyes
+    needs_release = (await rulebook_in_force(tx)).has_four_eyes
     ids = [new_id("clm") for _ in addressees]
     issued = []
     for code_id, member_id in zip(ids, addressees, strict=True):
@@ -334,14 +340,14 @@ async def _issue(
             batch_id=batch_id or ids[0],
             reasons=reasons,
             issued_by=registrar,
-            issued_at=work.now,
-            expires_at=work.now + lifetime,
+            issued_at=tx.now,
+            expires_at=tx.now + lifetime,
             released_by=None if needs_release else registrar,
             subject=subjects.get(member_id),
             addressee=addressees[member_id] or None,
         )
         issued.append((code, text))
-    await store.save_codes(work, *(code for code, _ in issued))
+    await store.save_codes(tx, *(code for code, _ in issued))
     return issued
 
 
@@ -351,15 +357,15 @@ def _new_code() -> str:
     return "-".join(text[i : i + CODE_GROUP] for i in range(0, len(text), CODE_GROUP))
 
 
-async def announce_expiries(work: Work) -> int:
+async def publish_expiries(tx: Transaction) -> int:
     """Announce the ends of mandates that are near or have come. Returns the number of mandates that were looked at."""
-    due = await store.take_due(work)
-    known = await members.get_members(work, [row.member_id for row in due]) if due else {}
+    due = await store.take_due(tx)
+    known = await members.get_members(tx, [row.member_id for row in due]) if due else {}
     for row in due:
         member = known[row.member_id]
         mandate = mandate_of(member, row.id)
-        if expiry := expiry_of(member, mandate, work.now):
-            names = row_of(work.today, member.particulars).particulars
+        if expiry := expiry_of(member, mandate, tx.now):
+            names = row_of(tx.today, member.particulars).particulars
             news = MandateExpiring(
                 representative_id=mandate.id,
                 member_id=member.id,
@@ -370,5 +376,5 @@ async def announce_expiries(work: Work) -> int:
                 is_over=expiry.is_over,
                 leaves_nobody=expiry.leaves_nobody,
             )
-            await work.announce(news, MandateExpiryReported(**dict(news)))
+            await tx.publish(news, MandateExpiryReported(**dict(news)))
     return len(due)

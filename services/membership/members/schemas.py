@@ -13,9 +13,9 @@ from services.membership.register.domain.period import AccessionBasis, Ending, E
 from services.membership.register.domain.rules import MembershipStatus, checked_identifier
 from services.membership.register.errors import ParticularsNotValid, Problem
 from shared.contracts.base import SectorKey
-from shared.http.faults import KNOWN_SECTORS, Rule
 from shared.http.paging import Page
 from shared.http.strict import Body, Day, Email, Flag, Line, Prose
+from shared.http.validation import KNOWN_SECTORS, Rule
 from shared.http.views import LONG_AGO, MEMBER_ID, URL, View, sent, shown
 from shared.http.withheld import WithheldActions
 

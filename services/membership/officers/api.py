@@ -7,7 +7,7 @@ from typing import Annotated, Literal
 from fastapi import APIRouter, Depends
 from pydantic import Field
 
-from services.membership.members.api import CurrentDesk
+from services.membership.members.api import CurrentContext
 from services.membership.officers.domain import DECIDERS, address_typed
 from services.membership.officers.errors import (
     AccountTaken,
@@ -20,12 +20,12 @@ from services.membership.officers.store import ALL, officer_in, read_officers
 from services.membership.officers.usecases import Office, Staffing, officer_among, report_code
 from shared.contracts.membership import CodeUse
 from shared.http.access import SIGNED_IN, role
+from shared.http.approvals import PENDING_APPROVAL
 from shared.http.declarations import declares
 from shared.http.dependencies import id_path
 from shared.http.etags import RequiredIfMatch
-from shared.http.kept_requests import KEPT
 from shared.http.paging import CurrentPager, Page
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.http.strict import Body, Line, Sub
 from shared.http.throttling import Quota
 from shared.http.views import View, sent
@@ -42,7 +42,7 @@ GivenRole = Literal[
 ]
 Account = Annotated[Sub, Field(description="The e-mail address, or `sub` at your own provider.")]
 
-router = APIRouter(prefix="/v1/officers", tags=["Officers"], route_class=WorkRoute)
+router = APIRouter(prefix="/v1/officers", tags=["Officers"], route_class=ServiceRoute)
 
 
 class _WithOffice(Body):
@@ -127,31 +127,31 @@ class OfficerNamesOut(View):
     items: Sequence[OfficerNameOut]
 
 
-def _staffing(desk: CurrentDesk) -> Staffing:
-    return Staffing(desk.work, desk.actor, desk.suite.signs_in_by_mail)
+def _staffing(ctx: CurrentContext) -> Staffing:
+    return Staffing(ctx.tx, ctx.actor, ctx.suite.signs_in_by_mail)
 
 
-def _subject(desk: CurrentDesk, account: str) -> Subject:
-    return desk.issuer.subject(address_typed(account) if desk.suite.signs_in_by_mail else account)
+def _subject(ctx: CurrentContext, account: str) -> Subject:
+    return ctx.issuer.subject(address_typed(account) if ctx.suite.signs_in_by_mail else account)
 
 
-def _listed(desk: CurrentDesk, one: Officer) -> OfficerOut:
+def _listed(ctx: CurrentContext, one: Officer) -> OfficerOut:
     can_leave = (one.roles or one.only_case) and not one.has(Role.AUTHORITY)
     actions = ["change", "dismissal"] if can_leave else ["change"]
     present = "for_one_case" if one.only_case and not one.roles else "in_office"
     return OfficerOut.from_row(
         one,
         object="officer",
-        url=f"{desk.url}/v1/officers/{one.id}",
+        url=f"{ctx.url}/v1/officers/{one.id}",
         status=present if one.is_in_office else "left",
         sub=one.subject.sub,
         roles=None if one.roles is None else sorted(given.value for given in one.roles),
-        allowed_actions=actions if desk.actor.has(*DECIDERS) else [],
+        allowed_actions=actions if ctx.actor.has(*DECIDERS) else [],
     )
 
 
-def _shown(desk: CurrentDesk, one: Officer) -> OfficerOut:
-    return desk.versioned(_listed(desk, one), one.version)
+def _shown(ctx: CurrentContext, one: Officer) -> OfficerOut:
+    return ctx.versioned(_listed(ctx, one), one.version)
 
 
 class ReportCode(Body):
@@ -172,19 +172,19 @@ class ReportCode(Body):
     summary="Tell all officers of a code or a new phone",
 )
 @declares(NotFound)
-async def report_officer_code(body: ReportCode, desk: CurrentDesk) -> None:
+async def report_officer_code(body: ReportCode, ctx: CurrentContext) -> None:
     """Sign-in by e-mail calls this in your name before it shows codes or takes a new phone. 404 if you are no officer."""
-    await report_code(desk.work, desk.own_subject, body.what, body.officer_id)
+    await report_code(ctx.tx, ctx.own_subject, body.what, body.officer_id)
 
 
 @router.get("", dependencies=READ, summary="List the officers")
-async def list_officers(desk: CurrentDesk, pager: CurrentPager) -> Page[OfficerOut]:
+async def list_officers(ctx: CurrentContext, pager: CurrentPager) -> Page[OfficerOut]:
     """Also those who have left."""
-    return await pager.page(desk.reading, ALL, lambda row: _listed(desk, officer_in(row)))
+    return await pager.page(ctx.db, ALL, lambda row: _listed(ctx, officer_in(row)))
 
 
 @router.get("/names", dependencies=[Depends(SIGNED_IN)], summary="The names of officers")
-async def list_officer_names(desk: CurrentDesk) -> OfficerNamesOut:
+async def list_officer_names(ctx: CurrentContext) -> OfficerNamesOut:
     """For pages that show who did something. An officer without a name is left out."""
     return OfficerNamesOut(
         items=[
@@ -193,7 +193,7 @@ async def list_officer_names(desk: CurrentDesk) -> OfficerNamesOut:
                 name=one.name,
                 has_left=not one.is_in_office,
             )
-            for one in await read_officers(desk.reading)
+            for one in await read_officers(ctx.db)
             if one.name not in one.accounts
         ]
     )
@@ -201,22 +201,28 @@ async def list_officer_names(desk: CurrentDesk) -> OfficerNamesOut:
 
 @router.get("/self", dependencies=[Depends(SIGNED_IN)], summary="Your own entry as an officer")
 @declares(NotFound)
-async def read_own_office(desk: CurrentDesk) -> OfficerOut:
+async def read_own_office(ctx: CurrentContext) -> OfficerOut:
     """404 if you never were an officer. Sign-in by e-mail asks this, and puts `sub` and `roles` into the token."""
-    own = desk.own_subject
-    for one in await read_officers(desk.reading):
+    own = ctx.own_subject
+    for one in await read_officers(ctx.db):
         if own.issuer == one.subject.issuer and own.sub in one.accounts:
-            return _shown(desk, one)
+            return _shown(ctx, one)
     raise NotFound
 
 
 @router.get("/{officer_id}", dependencies=READ, summary="Read an officer")
-async def read_officer(officer_id: OfficerId, desk: CurrentDesk) -> OfficerOut:
+async def read_officer(officer_id: OfficerId, ctx: CurrentContext) -> OfficerOut:
     """Name, account and roles."""
-    return _shown(desk, officer_among(await read_officers(desk.reading), officer_id))
+    return _shown(ctx, officer_among(await read_officers(ctx.db), officer_id))
 
 
-@router.post("", dependencies=DECIDE, status_code=201, summary="Appoint an officer", responses=KEPT)
+@router.post(
+    "",
+    dependencies=DECIDE,
+    status_code=201,
+    summary="Appoint an officer",
+    responses=PENDING_APPROVAL,
+)
 @declares(
     AccountTaken,
     KeptInSettings,
@@ -227,33 +233,38 @@ async def read_officer(officer_id: OfficerId, desk: CurrentDesk) -> OfficerOut:
     location=True,
     approval=True,
 )
-async def appoint_officer(body: AppointOfficer, desk: CurrentDesk) -> OfficerOut:
+async def appoint_officer(body: AppointOfficer, ctx: CurrentContext) -> OfficerOut:
     """Another secretary or registrar must agree. With a case and no role, the person sees only this case.
 
     With your own provider, this gives an account a name, or a case.
     """
-    made = await _staffing(desk).appoint(_subject(desk, body.account), body.name, body.office())
-    return desk.created(_shown(desk, made))
+    made = await _staffing(ctx).appoint(_subject(ctx, body.account), body.name, body.office())
+    return ctx.created(_shown(ctx, made))
 
 
-@router.patch("/{officer_id}", dependencies=DECIDE, summary="Change an officer", responses=KEPT)
+@router.patch(
+    "/{officer_id}", dependencies=DECIDE, summary="Change an officer", responses=PENDING_APPROVAL
+)
 @declares(
     AccountTaken, KeptInSettings, LastOfficer, NoOffice, NotAnAddress, etag=True, approval=True
 )
 async def change_officer(
-    officer_id: OfficerId, body: ChangeOfficer, expected: RequiredIfMatch, desk: CurrentDesk
+    officer_id: OfficerId, body: ChangeOfficer, expected: RequiredIfMatch, ctx: CurrentContext
 ) -> OfficerOut:
     """Another secretary or registrar must agree, unless only the name changes. With a new address, the person keeps all cases."""
-    account = _subject(desk, body.account).sub if body.account else None
+    account = _subject(ctx, body.account).sub if body.account else None
     office = body.office() if body.model_fields_set & {"roles", "only_case"} else None
-    changed = await _staffing(desk).change(officer_id, body.name, account, office, expected)
-    return _shown(desk, changed)
+    changed = await _staffing(ctx).change(officer_id, body.name, account, office, expected)
+    return _shown(ctx, changed)
 
 
 @router.post(
-    "/{officer_id}/dismissal", dependencies=DECIDE, summary="Let an officer go", responses=KEPT
+    "/{officer_id}/dismissal",
+    dependencies=DECIDE,
+    summary="Let an officer go",
+    responses=PENDING_APPROVAL,
 )
 @declares(KeptInSettings, LastOfficer, etag=True, approval=True)
-async def dismiss_officer(officer_id: OfficerId, desk: CurrentDesk) -> OfficerOut:
+async def dismiss_officer(officer_id: OfficerId, ctx: CurrentContext) -> OfficerOut:
     """When another secretary or registrar agrees, the officer is out within seconds, also with a token that is still valid."""
-    return _shown(desk, await _staffing(desk).dismiss(officer_id))
+    return _shown(ctx, await _staffing(ctx).dismiss(officer_id))

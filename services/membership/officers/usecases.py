@@ -12,8 +12,8 @@ from services.membership.officers.store import (
     save_officer,
 )
 from shared.contracts.membership import CodeUse, OfficerChanged, OfficerCodeReported
-from shared.db.pending import ask_second
-from shared.db.transaction import Work
+from shared.db.pending import require_approval
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Issuer, Role, Subject
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
@@ -31,13 +31,13 @@ Office = tuple[Collection[Role], str | None]
 class Staffing:
     """What the officer ``by`` does about officers. ``by_mail``: False if roles come from the association's own provider."""
 
-    work: Work
+    tx: Transaction
     by: Actor
     by_mail: bool
 
     async def appoint(self, subject: Subject, name: str, office: Office) -> Officer:
         """Make a person an officer. Who has been one keeps the same record."""
-        known = await lock_officers(self.work)
+        known = await lock_officers(self.tx)
         new = Officer(id=new_id("ofc"), subject=subject, name="", account=subject.sub)
         before = next((one for one in known if one.account == subject.sub), new)
         if before.roles and self.by_mail:
@@ -54,7 +54,7 @@ class Staffing:
         expected: Expected,
     ) -> Officer:
         """Give an officer another name, account or office. What is None stays."""
-        known = await lock_officers(self.work)
+        known = await lock_officers(self.tx)
         before = officer_among(known, officer_id)
         expected.check(before.version)
         after = before if office is None else self._given(before, office)
@@ -64,7 +64,7 @@ class Staffing:
 
     async def dismiss(self, officer_id: str) -> Officer:
         """End all that an officer can do. Roles at the association's own provider end there."""
-        known = await lock_officers(self.work)
+        known = await lock_officers(self.tx)
         before = officer_among(known, officer_id)
         roles = None if before.roles is None else frozenset[Role]()
         after = replace(before, roles=roles, only_case=None)
@@ -85,7 +85,7 @@ class Staffing:
         """
         others = [one for one in known if one.id != after.id]
         check_change(before, after, others, by_mail=self.by_mail)
-        if after.differs_from(before) and await has_members(self.work):
+        if after.differs_from(before) and await has_members(self.tx):
             who = before.name or after.name
             question = Question(
                 title=Text(title.zh.format(who), title.en.format(who)),
@@ -94,13 +94,13 @@ class Staffing:
                 parties=parties_to(before, after, others, self.by.subject),
                 slow_if_alone=True,
             )
-            await ask_second(self.work, question)
-        return await _enter(self.work, before, after, "page")
+            await require_approval(self.tx, question)
+        return await _enter(self.tx, before, after, "page")
 
 
-async def follow_settings(work: Work, named: Named, issuer: Issuer) -> None:
+async def follow_settings(tx: Transaction, named: Named, issuer: Issuer) -> None:
     """Enter what has changed in ``GONGYUE_OFFICERS`` since it was read last."""
-    known = await lock_officers(work)
+    known = await lock_officers(tx)
     taken = {account for one in known for account in one.accounts}
     new = [
         Officer(id=new_id("ofc"), subject=issuer.subject(address), name=address, account=address)
@@ -109,7 +109,7 @@ async def follow_settings(work: Work, named: Named, issuer: Issuer) -> None:
     ]
     changed_in = "settings" if any(one.roles for one in known) else None
     for before in (*new, *known):
-        await _enter(work, before, before.following(named), changed_in)
+        await _enter(tx, before, before.following(named), changed_in)
 
 
 def officer_among(known: Sequence[Officer], officer_id: str) -> Officer:
@@ -138,14 +138,16 @@ def _changes(before: Officer, after: Officer) -> tuple[Change, ...]:
     )
 
 
-async def _enter(work: Work, before: Officer, after: Officer, changed_in: str | None) -> Officer:
+async def _enter(
+    tx: Transaction, before: Officer, after: Officer, changed_in: str | None
+) -> Officer:
     if before == after:
         return after
     leaves = before.is_in_office and not after.is_in_office
     after = replace(after, version=after.version + 1, departures=after.departures + leaves)
-    await save_officer(work, after)
+    await save_officer(tx, after)
     if after.differs_from(before) or (after.name, after.roles) != (before.name, before.roles):
-        await work.announce(
+        await tx.publish(
             OfficerChanged(
                 officer_id=after.id,
                 subject_issuer=after.subject.issuer,
@@ -161,14 +163,16 @@ async def _enter(work: Work, before: Officer, after: Officer, changed_in: str | 
     return after
 
 
-async def report_code(work: Work, by: Subject, what: CodeUse, colleague_id: str | None) -> None:
+async def report_code(
+    tx: Transaction, by: Subject, what: CodeUse, colleague_id: str | None
+) -> None:
     """Raises NotFound unless both are in office. A person from outside has no colleagues."""
-    in_office = [one for one in await read_officers(work) if one.is_in_office]
+    in_office = [one for one in await read_officers(tx) if one.is_in_office]
     own = next((one for one in in_office if one.subject == by), None)
     if own is None:
         raise NotFound
     colleagues = [one for one in in_office if own.roles and one != own]
     whose = officer_among(colleagues, colleague_id or "") if what == "given" else own
-    await work.announce(
+    await tx.publish(
         OfficerCodeReported(officer_id=whose.id, name=whose.name, what=what, by_name=own.name)
     )

@@ -7,18 +7,18 @@ from fastapi import APIRouter, Depends, Query
 from pydantic import Field
 
 from services.membership.bulletins.domain import MovementKind
-from services.membership.members.api import CurrentDesk
+from services.membership.members.api import CurrentContext
 from services.membership.overview.store import REPORTED
 from services.membership.register.domain.period import Ending
 from shared.http.access import role
 from shared.http.paging import CurrentPager, Page
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.http.strict import Day
 from shared.http.views import View
 from shared.kernel.actor import Role
 
 READERS = role(Role.SECRETARY, Role.AUTHORITY, Role.REGISTRAR)
-router = APIRouter(prefix="/v1/register", tags=["register"], route_class=WorkRoute)
+router = APIRouter(prefix="/v1/register", tags=["register"], route_class=ServiceRoute)
 
 
 class ReportedChangeOut(View):
@@ -37,7 +37,7 @@ class ReportedChangeOut(View):
 
 @router.get("/report", dependencies=[Depends(READERS)], summary="Who joined, left and was renamed")
 async def list_reported_changes(
-    desk: CurrentDesk,
+    ctx: CurrentContext,
     pager: CurrentPager,
     from_day: Annotated[Day, Query(description="The first day.")],
     to_day: Annotated[Day, Query(description="The last day.")],
@@ -46,9 +46,9 @@ async def list_reported_changes(
 
     `/v1/membership-figures` counts the same units.
     """
-    sees_why = desk.actor.has(Role.REGISTRAR)
+    sees_why = ctx.actor.has(Role.REGISTRAR)
     return await pager.page(
-        desk.reading,
+        ctx.db,
         REPORTED,
         lambda row: ReportedChangeOut.from_row(row, ending=row.ending if sees_why else None),
         from_day=from_day,

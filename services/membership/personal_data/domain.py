@@ -182,12 +182,12 @@ TERMS: Mapping[PlaceKind, str] = {
 
 def has_terms(rulebook: Rulebook) -> bool:
     """True if the office has set a term."""
-    return any(map(rulebook.keeping_term, TERMS.values()))
+    return any(map(rulebook.retention_term, TERMS.values()))
 
 
 def is_outdated(held: Held, rulebook: Rulebook, today: date) -> bool:
     """True after the last day of its term, which begins when it is out of use."""
-    term = rulebook.keeping_term(TERMS[held.place.kind])
+    term = rulebook.retention_term(TERMS[held.place.kind])
     return term is not None and held.over_on is not None and term.last_day(held.over_on) < today
 
 

@@ -8,12 +8,12 @@ from pydantic import Field
 from services.notifications.association import store, usecases
 from services.notifications.association.domain import MOST_BYTES, media_type_of
 from services.notifications.association.errors import SealRefused
-from services.notifications.desk import CurrentDesk
+from services.notifications.context import CurrentContext
 from shared.http.access import PUBLIC_ACCESS, role
 from shared.http.bodies import BodyRule, CurrentUpload
 from shared.http.declarations import declares
 from shared.http.files import FILE, FILE_BODY
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.http.strict import Body, Line, Moment
 from shared.http.views import URL, View, sent, shown
 from shared.kernel.actor import Role
@@ -33,7 +33,9 @@ EXAMPLE = {
     "icp_number": "京ICP备00000000号",
 }
 
-router = APIRouter(prefix="/v1/association", tags=["Name the association"], route_class=WorkRoute)
+router = APIRouter(
+    prefix="/v1/association", tags=["Name the association"], route_class=ServiceRoute
+)
 
 
 class NameAssociation(Body):
@@ -84,17 +86,17 @@ class AssociationOut(View):
 
 @router.get("", dependencies=[Depends(PUBLIC_ACCESS)], summary="The names, the seal and the office")
 async def read_association(
-    desk: CurrentDesk,
+    ctx: CurrentContext,
     at: Annotated[Moment | None, Query(description="An instant. Default: the present.")] = None,
 ) -> AssociationOut:
     """For the head of a notice or a certificate, send its `issued_at` as `at`."""
-    return AssociationOut.of(await store.association_at(desk.reading, at), desk.url)
+    return AssociationOut.of(await store.association_at(ctx.db, at), ctx.url)
 
 
 @router.put("", dependencies=[Depends(SECRETARY)], summary="Set the names and the office")
-async def name_association(body: NameAssociation, desk: CurrentDesk) -> AssociationOut:
+async def name_association(body: NameAssociation, ctx: CurrentContext) -> AssociationOut:
     """The seal stays. What was issued before keeps its name."""
-    return AssociationOut.of(await usecases.change(desk.work, **body.model_dump()), desk.url)
+    return AssociationOut.of(await usecases.change(ctx.tx, **body.model_dump()), ctx.url)
 
 
 @router.put(
@@ -104,17 +106,17 @@ async def name_association(body: NameAssociation, desk: CurrentDesk) -> Associat
     summary="Set the seal",
 )
 @declares(SealRefused)
-async def set_seal(upload: CurrentUpload, desk: CurrentDesk) -> AssociationOut:
+async def set_seal(upload: CurrentUpload, ctx: CurrentContext) -> AssociationOut:
     """The request body is a PNG or JPEG picture of at most 500 kB. What was issued before keeps its seal."""
-    return AssociationOut.of(await usecases.set_seal(desk.work, upload.file.read()), desk.url)
+    return AssociationOut.of(await usecases.set_seal(ctx.tx, upload.file.read()), ctx.url)
 
 
 @router.delete(
     "/seal", dependencies=[Depends(SECRETARY)], status_code=204, summary="Remove the seal"
 )
-async def remove_seal(desk: CurrentDesk) -> None:
+async def remove_seal(ctx: CurrentContext) -> None:
     """The picture stays at its address, because what was issued before shows it."""
-    await usecases.change(desk.work, seal_sha256=None)
+    await usecases.change(ctx.tx, seal_sha256=None)
 
 
 @router.get(
@@ -127,9 +129,9 @@ async def remove_seal(desk: CurrentDesk) -> None:
 @declares(NotFound)
 async def read_seal(
     sha256: Annotated[str, Path(pattern="^[0-9a-f]{64}$", description="The end of `seal_url`.")],
-    desk: CurrentDesk,
+    ctx: CurrentContext,
 ) -> Response:
     """It never changes, so caches can keep it."""
-    seal = await store.get_seal(desk.reading, sha256)
+    seal = await store.get_seal(ctx.db, sha256)
     headers = {"Cache-Control": FOR_EVER, "ETag": f'"{sha256}"'}
     return Response(seal, media_type=media_type_of(seal), headers=headers)

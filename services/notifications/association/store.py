@@ -4,14 +4,14 @@ from dataclasses import asdict
 from datetime import datetime
 
 from services.notifications.association.tables import association
-from shared.db.transaction import Reading, Work
+from shared.db.transaction import Reader, Transaction
 from shared.kernel.association import Association
 from shared.kernel.errors import NotFound
 
 
-async def association_at(reading: Reading, at: datetime | None = None) -> Association:
+async def association_at(db: Reader, at: datetime | None = None) -> Association:
     """The association as it was at an instant, or as it is."""
-    row = await reading.row(
+    row = await db.row(
         """SELECT name_zh, name_en, office_address, telephone, icp_number, seal_sha256
         FROM association WHERE changed_at <= coalesce(CAST(:at AS timestamptz), 'infinity')
         ORDER BY version DESC LIMIT 1""",
@@ -20,21 +20,21 @@ async def association_at(reading: Reading, at: datetime | None = None) -> Associ
     return Association() if row is None else Association(**row._mapping)
 
 
-async def lock_association(work: Work) -> Association:
+async def lock_association(tx: Transaction) -> Association:
     """The association as it is. Other changes wait until the commit, but readers do not."""
-    await work.run("LOCK TABLE association IN SHARE ROW EXCLUSIVE MODE")
-    await work.read_clock()
-    return await association_at(work)
+    await tx.run("LOCK TABLE association IN SHARE ROW EXCLUSIVE MODE")
+    await tx.read_clock()
+    return await association_at(tx)
 
 
-async def add_change(work: Work, changed: Association, seal: bytes | None) -> None:
+async def add_change(tx: Transaction, changed: Association, seal: bytes | None) -> None:
     """Store what applies from now on. ``seal``: the picture, if it is another one."""
-    await work.add(association, {**asdict(changed), "changed_at": work.now, "seal": seal})
+    await tx.add(association, {**asdict(changed), "changed_at": tx.now, "seal": seal})
 
 
-async def get_seal(reading: Reading, sha256: str) -> bytes:
+async def get_seal(db: Reader, sha256: str) -> bytes:
     """A present or former seal. Raises NotFound."""
-    seal: bytes | None = await reading.value(
+    seal: bytes | None = await db.value(
         "SELECT seal FROM association WHERE seal_sha256 = :sha256 AND seal IS NOT NULL LIMIT 1",
         sha256=sha256,
     )

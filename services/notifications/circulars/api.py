@@ -36,19 +36,19 @@ from services.notifications.circulars.store import reach
 from services.notifications.circulars.store.circulars import documents_of, was_reminded_today
 from services.notifications.circulars.tables import CIRCULAR_FILES
 from services.notifications.circulars.usecases import blocking, circulars
-from services.notifications.desk import NotificationsDesk
+from services.notifications.context import NotificationsContext
 from services.notifications.notices.store.searching import sought
 from shared.contracts.base import MemberId
 from shared.db.rows import from_row
 from shared.http.access import Access, role
+from shared.http.approvals import PENDING_APPROVAL
 from shared.http.bodies import LARGE_BODY_BYTES, BodyRule, CurrentUpload
 from shared.http.declarations import declares
 from shared.http.dependencies import id_path
 from shared.http.etags import RequiredIfMatch
 from shared.http.files import FILE_BODY, FILE_RESPONSE, download
-from shared.http.kept_requests import KEPT
 from shared.http.paging import CurrentPager, Page
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.http.strict import Body, Line, Prose
 from shared.http.views import View, sent, shown
 from shared.kernel.actor import Role, Scope
@@ -57,13 +57,13 @@ from shared.kernel.lifecycle import NotAllowedNow
 from shared.kernel.rulebook import SectorUnknown
 
 
-class CircularsDesk(NotificationsDesk):
+class CircularsContext(NotificationsContext):
     """Shows circulars."""
 
     async def circular(self, circular: Circular, *, created: bool = False) -> CircularOut:
         """A circular with the fields that the caller may see."""
         can_remind = CircularAction.REMINDER in circular.open_to(self.actor.roles)
-        reminded = can_remind and await was_reminded_today(self.reading, circular.id)
+        reminded = can_remind and await was_reminded_today(self.db, circular.id)
         shown = CircularOut.of(circular, self.actor, self.url, reminded_today=reminded)
         self.versioned(shown, circular.version)
         return self.created(shown) if created else shown
@@ -80,7 +80,7 @@ class CircularsDesk(NotificationsDesk):
         )
 
 
-CurrentCircularsDesk = Annotated[CircularsDesk, Depends(CircularsDesk.of_request)]
+CurrentCircularsContext = Annotated[CircularsContext, Depends(CircularsContext.of_request)]
 
 WRITING, SENDING, FOLLOWING, ARCHIVE = (
     "Write circulars",
@@ -96,7 +96,7 @@ WRITERS = role(Role.SECRETARY)
 router = APIRouter(
     prefix="/v1/circulars",
     dependencies=[Depends(BodyRule(LARGE_BODY_BYTES, items=MOST_NAMED))],
-    route_class=WorkRoute,
+    route_class=ServiceRoute,
 )
 
 CircularId = Annotated[str, id_path("cir")]
@@ -110,17 +110,17 @@ CircularId = Annotated[str, id_path("cir")]
     tags=[WRITING],
 )
 @declares(SectorUnknown, etag=True, location=True)
-async def draft_circular(body: DraftCircular, desk: CurrentCircularsDesk) -> CircularOut:
+async def draft_circular(body: DraftCircular, ctx: CurrentCircularsContext) -> CircularOut:
     """Only the secretary sees a draft. Members see a circular when it is issued (Art. 19)."""
-    draft = await circulars.draft_circular(desk.work, body.content(), body.slip)
-    return await desk.circular(draft, created=True)
+    draft = await circulars.draft_circular(ctx.tx, body.content(), body.slip)
+    return await ctx.circular(draft, created=True)
 
 
 @router.get(
     "", dependencies=[Depends(READERS)], summary="Circulars, the latest first", tags=[ARCHIVE]
 )
 async def list_circulars(
-    desk: CurrentCircularsDesk,
+    ctx: CurrentCircularsContext,
     pager: CurrentPager,
     status: Annotated[
         CircularStatus | None, Query(description="Only circulars with this status.")
@@ -141,14 +141,14 @@ async def list_circulars(
 
     Circulars to named members are visible only to those members. A unit that has left sees those that it got, as long as it can read its inbox.
     """
-    if unit and desk.actor.member_id not in (None, unit):
+    if unit and ctx.actor.member_id not in (None, unit):
         raise NotFound
     wanted = {"status": status, "category": category, "to_named": to_named, "q": q, "unit": unit}
-    filters = reach.seen_by(desk.actor) | {k: value for k, value in wanted.items() if value}
+    filters = reach.seen_by(ctx.actor) | {k: value for k, value in wanted.items() if value}
     return await pager.page(
-        desk.reading,
+        ctx.db,
         reach.circulars_shown(frozenset(filters)),
-        desk.listed_circular,
+        ctx.listed_circular,
         **filters,
         **sought(q),
     )
@@ -160,12 +160,12 @@ async def list_circulars(
     summary="One circular",
     tags=[ARCHIVE],
 )
-async def read_circular(circular_id: CircularId, desk: CurrentCircularsDesk) -> CircularOut:
+async def read_circular(circular_id: CircularId, ctx: CurrentCircularsContext) -> CircularOut:
     """The content of an issued circular never changes, unless it is `blocked`. `corrected_by` is the id of the circular that corrects it.
 
     Registrars and the authority can read it only while a request to block it waits for approval.
     """
-    return await desk.circular(await blocking.read_circular(desk.reading, circular_id, desk.actor))
+    return await ctx.circular(await blocking.read_circular(ctx.db, circular_id, ctx.actor))
 
 
 @router.put(
@@ -179,11 +179,11 @@ async def edit_circular(
     circular_id: CircularId,
     body: DraftCircular,
     expected: RequiredIfMatch,
-    desk: CurrentCircularsDesk,
+    ctx: CurrentCircularsContext,
 ) -> CircularOut:
     """Only a draft can be edited. A correction must have the same kind of audience as the corrected circular."""
-    return await desk.circular(
-        await circulars.edit_circular(desk.work, circular_id, body.content(), expected, body.slip)
+    return await ctx.circular(
+        await circulars.edit_circular(ctx.tx, circular_id, body.content(), expected, body.slip)
     )
 
 
@@ -194,9 +194,9 @@ async def edit_circular(
     tags=[WRITING],
 )
 @declares(NotAllowedNow)
-async def preview_circular(circular_id: CircularId, desk: CurrentCircularsDesk) -> PreviewOut:
+async def preview_circular(circular_id: CircularId, ctx: CurrentCircularsContext) -> PreviewOut:
     """The notice as it would read if the circular were issued now, without its number, and how many members would get it."""
-    return PreviewOut.of(await circulars.preview_circular(desk.reading, circular_id))
+    return PreviewOut.of(await circulars.preview_circular(ctx.db, circular_id))
 
 
 @router.post(
@@ -207,10 +207,10 @@ async def preview_circular(circular_id: CircularId, desk: CurrentCircularsDesk) 
 )
 @declares(NotAllowedNow, etag=True)
 async def discard_circular(
-    circular_id: CircularId, expected: RequiredIfMatch, desk: CurrentCircularsDesk
+    circular_id: CircularId, expected: RequiredIfMatch, ctx: CurrentCircularsContext
 ) -> CircularOut:
     """A discarded draft is kept. If it was a correction, another correction can be drafted."""
-    return await desk.circular(await circulars.discard_circular(desk.work, circular_id, expected))
+    return await ctx.circular(await circulars.discard_circular(ctx.tx, circular_id, expected))
 
 
 @router.post(
@@ -224,7 +224,7 @@ async def schedule_circular(
     circular_id: CircularId,
     body: ScheduleCircular,
     expected: RequiredIfMatch,
-    desk: CurrentCircularsDesk,
+    ctx: CurrentCircularsContext,
 ) -> CircularOut:
     """The circular goes to those who are members at that time. A scheduled circular can be rescheduled.
 
@@ -232,9 +232,9 @@ async def schedule_circular(
     circular becomes a draft again. `scheduling_refused` then has the error code.
     """
     scheduled = await circulars.schedule_circular(
-        desk.work, circular_id, body.issue_at, desk.actor, expected
+        ctx.tx, circular_id, body.issue_at, ctx.actor, expected
     )
-    return await desk.circular(scheduled)
+    return await ctx.circular(scheduled)
 
 
 @router.post(
@@ -245,12 +245,10 @@ async def schedule_circular(
 )
 @declares(NotAllowedNow, etag=True)
 async def unschedule_circular(
-    circular_id: CircularId, expected: RequiredIfMatch, desk: CurrentCircularsDesk
+    circular_id: CircularId, expected: RequiredIfMatch, ctx: CurrentCircularsContext
 ) -> CircularOut:
     """The circular becomes a draft again."""
-    return await desk.circular(
-        await circulars.unschedule_circular(desk.work, circular_id, expected)
-    )
+    return await ctx.circular(await circulars.unschedule_circular(ctx.tx, circular_id, expected))
 
 
 @router.post(
@@ -261,14 +259,14 @@ async def unschedule_circular(
 )
 @declares(AcknowledgeByTooEarly, NamedUnitsNotMembers, NotAllowedNow, RosterNotReady, etag=True)
 async def issue_circular(
-    circular_id: CircularId, expected: RequiredIfMatch, desk: CurrentCircularsDesk
+    circular_id: CircularId, expected: RequiredIfMatch, ctx: CurrentCircularsContext
 ) -> CircularOut:
     """The circular gets the next number and goes to those who are members now according to the register.
 
     It can then no longer be edited or recalled, only corrected (Art. 19).
     """
-    return await desk.circular(
-        await circulars.issue_circular(desk.work, circular_id, desk.actor, expected)
+    return await ctx.circular(
+        await circulars.issue_circular(ctx.tx, circular_id, ctx.actor, expected)
     )
 
 
@@ -283,7 +281,7 @@ async def issue_circular(
 async def correct_circular(
     circular_id: CircularId,
     expected: RequiredIfMatch,
-    desk: CurrentCircularsDesk,
+    ctx: CurrentCircularsContext,
     body: CorrectCircular | None = None,
 ) -> CircularOut:
     """Creates a new draft with the same content, to be edited and issued. Its title will include the corrected number, or the day of the circular if it has none.
@@ -294,9 +292,9 @@ async def correct_circular(
     the corrected circular any more.
     """
     correction = await circulars.correct_circular(
-        desk.work, circular_id, expected, body.mistake if body else None
+        ctx.tx, circular_id, expected, body.mistake if body else None
     )
-    return await desk.circular(correction, created=True)
+    return await ctx.circular(correction, created=True)
 
 
 @router.post(
@@ -307,14 +305,16 @@ async def correct_circular(
 )
 @declares(NotAllowedNow, RemindedToday, etag=True)
 async def remind_of_circular(
-    circular_id: CircularId, expected: RequiredIfMatch, desk: CurrentCircularsDesk
+    circular_id: CircularId, expected: RequiredIfMatch, ctx: CurrentCircularsContext
 ) -> CircularOut:
     """Possible once a day. Members also get a reminder three days before the last day, and one on the day after it."""
-    return await desk.circular(await circulars.remind_of_circular(desk.work, circular_id, expected))
+    return await ctx.circular(await circulars.remind_of_circular(ctx.tx, circular_id, expected))
 
 
 documents_router = APIRouter(
-    prefix="/v1/circulars/{circular_id}/documents", tags=["Write circulars"], route_class=WorkRoute
+    prefix="/v1/circulars/{circular_id}/documents",
+    tags=["Write circulars"],
+    route_class=ServiceRoute,
 )
 
 DocumentId = Annotated[str, id_path("doc")]
@@ -357,11 +357,11 @@ class CircularDocumentsOut(View):
 async def add_circular_document(
     circular_id: CircularId,
     upload: CurrentUpload,
-    desk: CurrentCircularsDesk,
+    ctx: CurrentCircularsContext,
     title: Annotated[Line, Query(description="What the document is, with its file extension.")],
 ) -> CircularDocumentOut:
     """Possible for a draft. The file is the request body, at most 20 MiB. The notice names the documents, and links to them."""
-    row = await circulars.add_document(desk.work, circular_id, title, upload)
+    row = await circulars.add_document(ctx.tx, circular_id, title, upload)
     return CircularDocumentOut.from_row(row, object="circular_document")
 
 
@@ -369,14 +369,14 @@ async def add_circular_document(
     "", dependencies=[Depends(READERS_AND_APPROVERS)], summary="A circular's documents"
 )
 async def list_circular_documents(
-    circular_id: CircularId, desk: CurrentCircularsDesk
+    circular_id: CircularId, ctx: CurrentCircularsContext
 ) -> CircularDocumentsOut:
     """For everyone who can read the circular."""
-    await blocking.read_circular(desk.reading, circular_id, desk.actor)
+    await blocking.read_circular(ctx.db, circular_id, ctx.actor)
     return CircularDocumentsOut(
         items=[
             CircularDocumentOut.from_row(row, object="circular_document")
-            for row in await documents_of(desk.reading, circular_id)
+            for row in await documents_of(ctx.db, circular_id)
         ]
     )
 
@@ -390,12 +390,12 @@ async def list_circular_documents(
 )
 @declares(ContentBlocked)
 async def download_circular_document(
-    circular_id: CircularId, id: DocumentId, desk: CurrentCircularsDesk, request: Request
+    circular_id: CircularId, id: DocumentId, ctx: CurrentCircularsContext, request: Request
 ) -> Response:
     """For everyone who can read the circular."""
-    circular = await blocking.read_circular(desk.reading, circular_id, desk.actor)
+    circular = await blocking.read_circular(ctx.db, circular_id, ctx.actor)
     check_not_blocked(circular.blocked, id)
-    row = await CIRCULAR_FILES.get(desk.reading, id, circular_id=circular_id)
+    row = await CIRCULAR_FILES.get(ctx.db, id, circular_id=circular_id)
     return download(request.app.state.database, CIRCULAR_FILES.chunks, id, row.size, row.title)
 
 
@@ -407,17 +407,17 @@ async def download_circular_document(
 )
 @declares(NotAllowedNow)
 async def delete_circular_document(
-    circular_id: CircularId, id: DocumentId, desk: CurrentCircularsDesk
+    circular_id: CircularId, id: DocumentId, ctx: CurrentCircularsContext
 ) -> None:
     """A file of an issued circular can only be blocked."""
-    await circulars.delete_document(desk.work, circular_id, id)
+    await circulars.delete_document(ctx.tx, circular_id, id)
 
 
 blocking_router = APIRouter(
     prefix="/v1/circulars/{circular_id}",
     tags=[SENDING],
     dependencies=[Depends(WRITERS)],
-    route_class=WorkRoute,
+    route_class=ServiceRoute,
 )
 
 
@@ -431,30 +431,30 @@ class BlockContent(Body):
     ]
 
 
-@blocking_router.post("/blocking", summary="Block the text of a circular", responses=KEPT)
+@blocking_router.post(
+    "/blocking", summary="Block the text of a circular", responses=PENDING_APPROVAL
+)
 @declares(ContentBlocked, RosterNotReady, etag=True, approval=True)
 async def block_circular(
-    circular_id: CircularId, body: BlockContent, desk: CurrentCircularsDesk
+    circular_id: CircularId, body: BlockContent, ctx: CurrentCircularsContext
 ) -> CircularOut:
     """When a secretary or registrar agrees, the text is erased for good, also in corrections that have the same one.
 
     Title, hash and reasons stay, and so do the files. The addressees are told, and need not acknowledge it. What was delivered
     cannot be called back.
     """
-    return await desk.circular(await blocking.block_text(desk.work, circular_id, body.reasons))
+    return await ctx.circular(await blocking.block_text(ctx.tx, circular_id, body.reasons))
 
 
 @blocking_router.post(
-    "/documents/{id}/blocking", summary="Block a document of a circular", responses=KEPT
+    "/documents/{id}/blocking", summary="Block a document of a circular", responses=PENDING_APPROVAL
 )
 @declares(ContentBlocked, RosterNotReady, etag=True, approval=True)
 async def block_circular_document(
-    circular_id: CircularId, id: DocumentId, body: BlockContent, desk: CurrentCircularsDesk
+    circular_id: CircularId, id: DocumentId, body: BlockContent, ctx: CurrentCircularsContext
 ) -> CircularOut:
     """When a secretary or registrar agrees, the file is erased for good, also in corrections that have a copy.
 
     Its title and hash move to `blocked` of the circular. The addressees are told. What was downloaded cannot be called back.
     """
-    return await desk.circular(
-        await blocking.block_document(desk.work, circular_id, id, body.reasons)
-    )
+    return await ctx.circular(await blocking.block_document(ctx.tx, circular_id, id, body.reasons))

@@ -4,6 +4,7 @@ from typing import Annotated, Any
 
 from fastapi import APIRouter, Depends, Query, Request
 
+from services.notifications.context import CurrentContext, NotificationsContext
 from services.notifications.delivery.schemas.deliveries import (
     DeliveryDetailOut,
     DeliveryOut,
@@ -25,7 +26,6 @@ from services.notifications.delivery.schemas.event_types import EventTypeOut
 from services.notifications.delivery.store import delivery_log, recovery
 from services.notifications.delivery.usecases import deliveries, endpoints
 from services.notifications.delivery.usecases.endpoints import Issued, enable_address
-from services.notifications.desk import CurrentDesk, NotificationsDesk
 from services.notifications.endpoints import store as endpoints_store
 from services.notifications.endpoints.domain.endpoint import Endpoint
 from services.notifications.endpoints.domain.target import TargetRules
@@ -48,7 +48,7 @@ from shared.http.declarations import declares
 from shared.http.dependencies import id_path
 from shared.http.etags import IfMatch
 from shared.http.paging import DEFAULT_LIMIT, MOST, CurrentPager, Page
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.http.throttling import Quota
 from shared.http.views import MEMBER_ID
 from shared.kernel.actor import Role, Scope
@@ -56,7 +56,7 @@ from shared.kernel.ids import ID_DIGITS, id_pattern
 from shared.kernel.lifecycle import NotAllowedNow
 
 
-class EndpointsDesk(NotificationsDesk):
+class EndpointsContext(NotificationsContext):
     """Shows endpoints."""
 
     @property
@@ -74,7 +74,7 @@ class EndpointsDesk(NotificationsDesk):
         return self.once(self.versioned(shown, issued.endpoint.version))
 
 
-CurrentEndpointsDesk = Annotated[EndpointsDesk, Depends(EndpointsDesk.of_request)]
+CurrentEndpointsContext = Annotated[EndpointsContext, Depends(EndpointsContext.of_request)]
 
 OWNERS = Access(scope=Scope.CIRCULARS)
 
@@ -86,7 +86,7 @@ router = APIRouter(
     prefix="/v1/webhook-endpoints",
     tags=["Manage webhook endpoints"],
     dependencies=[Depends(OWNERS)],
-    route_class=WorkRoute,
+    route_class=ServiceRoute,
 )
 
 
@@ -94,7 +94,9 @@ router = APIRouter(
 @declares(
     ChecksTooOften, EventTypeUnknown, TargetRefused, TooManyEndpoints, etag=True, location=True
 )
-async def register_endpoint(body: RegisterEndpoint, desk: CurrentEndpointsDesk) -> IssuedSecretOut:
+async def register_endpoint(
+    body: RegisterEndpoint, ctx: CurrentEndpointsContext
+) -> IssuedSecretOut:
     """The secret is shown only once. The ownership check starts at once: the receiver must return a challenge.
 
     The robot of a group posts a code instead. Send it to `confirmation`.
@@ -103,65 +105,63 @@ async def register_endpoint(body: RegisterEndpoint, desk: CurrentEndpointsDesk) 
     the same `Idempotency-Key`.
     """
     issued = await endpoints.register_endpoint(
-        desk.work,
-        desk.actor,
-        desk.keyring,
-        desk.target_rules,
+        ctx.tx,
+        ctx.actor,
+        ctx.keyring,
+        ctx.target_rules,
         target_url=body.target_url,
         description=body.description or "",
         event_types=body.event_types,
     )
-    return desk.created(desk.issued(issued))
+    return ctx.created(ctx.issued(issued))
 
 
 @router.get("", summary="The endpoints of your unit")
-async def list_endpoints(desk: CurrentEndpointsDesk, pager: CurrentPager) -> Page[EndpointOut]:
+async def list_endpoints(ctx: CurrentEndpointsContext, pager: CurrentPager) -> Page[EndpointOut]:
     """Oldest first."""
     return await pager.page(
-        desk.reading,
+        ctx.db,
         endpoints_store.OF_MEMBER,
-        lambda row: EndpointOut.of(from_row(Endpoint, row), desk.url),
-        member_id=desk.own_member,
+        lambda row: EndpointOut.of(from_row(Endpoint, row), ctx.url),
+        member_id=ctx.own_member,
     )
 
 
 @router.get("/{endpoint_id}", summary="One endpoint")
-async def read_endpoint(endpoint_id: EndpointId, desk: CurrentEndpointsDesk) -> EndpointOut:
+async def read_endpoint(endpoint_id: EndpointId, ctx: CurrentEndpointsContext) -> EndpointOut:
     """The secret is not shown again."""
-    return desk.endpoint(
-        await endpoints_store.get_endpoint(desk.reading, endpoint_id, desk.own_member)
-    )
+    return ctx.endpoint(await endpoints_store.get_endpoint(ctx.db, endpoint_id, ctx.own_member))
 
 
 @router.patch("/{endpoint_id}", summary="Change an endpoint")
 @declares(ChecksTooOften, EventTypeUnknown, NotAllowedNow, TargetRefused, etag=True)
 async def change_endpoint(
-    endpoint_id: EndpointId, body: ChangeEndpoint, expected: IfMatch, desk: CurrentEndpointsDesk
+    endpoint_id: EndpointId, body: ChangeEndpoint, expected: IfMatch, ctx: CurrentEndpointsContext
 ) -> EndpointOut:
     """A new `target_url` needs an ownership check. Webhooks wait until it succeeds. The secret does not change.
 
     Events from the time when the endpoint was `disabled` are sent only after `recovery`.
     """
     changed = await endpoints.change_endpoint(
-        desk.work,
+        ctx.tx,
         endpoint_id,
-        desk.actor,
-        desk.target_rules,
+        ctx.actor,
+        ctx.target_rules,
         expected,
         target_url=body.target_url,
         description=body.new_description,
         event_types=body.event_types,
     )
-    return desk.endpoint(changed)
+    return ctx.endpoint(changed)
 
 
 @router.delete("/{endpoint_id}", status_code=204, summary="Delete an endpoint")
 @declares(NotAllowedNow)
 async def delete_endpoint(
-    endpoint_id: EndpointId, expected: IfMatch, desk: CurrentEndpointsDesk
+    endpoint_id: EndpointId, expected: IfMatch, ctx: CurrentEndpointsContext
 ) -> None:
     """This also deletes its secrets and its delivery log. Notices stay in the inbox."""
-    await endpoints.delete_endpoint(desk.work, endpoint_id, desk.actor, expected)
+    await endpoints.delete_endpoint(ctx.tx, endpoint_id, ctx.actor, expected)
 
 
 @router.post("/{endpoint_id}/secret-rotation", summary="Replace the secret")
@@ -169,7 +169,7 @@ async def delete_endpoint(
 async def rotate_secret(
     endpoint_id: EndpointId,
     expected: IfMatch,
-    desk: CurrentEndpointsDesk,
+    ctx: CurrentEndpointsContext,
     body: RotateSecret | None = None,
 ) -> IssuedSecretOut:
     """The new secret is shown only once. For 24 hours, webhooks are also signed with the old secret, unless `compromised`.
@@ -177,14 +177,14 @@ async def rotate_secret(
     At most two old secrets stay valid. The response is not stored, so a repeated request creates another secret.
     """
     rotated = await endpoints.rotate_secret(
-        desk.work,
+        ctx.tx,
         endpoint_id,
-        desk.actor,
-        desk.keyring,
+        ctx.actor,
+        ctx.keyring,
         expected,
         compromised=body is not None and body.compromised,
     )
-    return desk.issued(rotated)
+    return ctx.issued(rotated)
 
 
 @router.post(
@@ -195,18 +195,18 @@ async def rotate_secret(
 )
 @declares(EventTypeUnknown, NotAllowedNow)
 async def send_test_event(
-    endpoint_id: EndpointId, desk: CurrentEndpointsDesk, body: SendTestEvent | None = None
+    endpoint_id: EndpointId, ctx: CurrentEndpointsContext, body: SendTestEvent | None = None
 ) -> TestEventOut:
     """The endpoint must be active. Its filters do not apply. The event has `test: true`, and its data is invented.
 
     Without a body, it is an event of the type `notifications.circular.issued.v1`.
     """
     type = body.type if body else CIRCULAR_ISSUED
-    webhook_id = await endpoints.send_test_event(desk.work, endpoint_id, desk.actor, type)
+    webhook_id = await endpoints.send_test_event(ctx.tx, endpoint_id, ctx.actor, type)
     return TestEventOut(
         webhook_id=webhook_id,
         type=type,
-        deliveries_url=f"{desk.url}/v1/webhook-endpoints/{endpoint_id}/deliveries",
+        deliveries_url=f"{ctx.url}/v1/webhook-endpoints/{endpoint_id}/deliveries",
     )
 
 
@@ -218,29 +218,27 @@ async def send_test_event(
 )
 @declares(NotAllowedNow, etag=True)
 async def recover_endpoint(
-    endpoint_id: EndpointId, body: RecoverEndpoint, expected: IfMatch, desk: CurrentEndpointsDesk
+    endpoint_id: EndpointId, body: RecoverEndpoint, expected: IfMatch, ctx: CurrentEndpointsContext
 ) -> EndpointOut:
     """Also those that wait for their next attempt, and those from when the endpoint was disabled, if they match its filters. They have the same `webhook-id` as before.
 
     `is_recovering` is true until all of them are in the delivery log. Messages are kept as long as the delivery log, whose period the operator sets (90 days by default).
     """
-    return desk.endpoint(
-        await endpoints.recover_endpoint(desk.work, endpoint_id, desk.actor, body.since, expected)
+    return ctx.endpoint(
+        await endpoints.recover_endpoint(ctx.tx, endpoint_id, ctx.actor, body.since, expected)
     )
 
 
 @router.post("/{endpoint_id}/enabling", summary="Start another ownership check")
 @declares(ChecksTooOften, NotAllowedNow, etag=True)
 async def enable_endpoint(
-    endpoint_id: EndpointId, expected: IfMatch, desk: CurrentEndpointsDesk
+    endpoint_id: EndpointId, expected: IfMatch, ctx: CurrentEndpointsContext
 ) -> EndpointOut:
     """For use after a failed check, or after the receiver answered 410. If it succeeds, waiting webhooks are delivered.
 
     Events from the time when the endpoint was `disabled` are not sent. Read them in the inbox and the member's history.
     """
-    return desk.endpoint(
-        await endpoints.enable_endpoint(desk.work, endpoint_id, desk.actor, expected)
-    )
+    return ctx.endpoint(await endpoints.enable_endpoint(ctx.tx, endpoint_id, ctx.actor, expected))
 
 
 @router.post(
@@ -250,13 +248,11 @@ async def enable_endpoint(
 )
 @declares(GroupCodeWrong, NotAllowedNow, etag=True)
 async def confirm_endpoint(
-    endpoint_id: EndpointId, body: ConfirmEndpoint, expected: IfMatch, desk: CurrentEndpointsDesk
+    endpoint_id: EndpointId, body: ConfirmEndpoint, expected: IfMatch, ctx: CurrentEndpointsContext
 ) -> EndpointOut:
     """For the robot of a group. Notices then arrive in the group."""
-    return desk.endpoint(
-        await endpoints.confirm_endpoint(
-            desk.work, endpoint_id, desk.actor, expected, body.group_code
-        )
+    return ctx.endpoint(
+        await endpoints.confirm_endpoint(ctx.tx, endpoint_id, ctx.actor, expected, body.group_code)
     )
 
 
@@ -267,7 +263,7 @@ WATCHERS = role(Role.OPERATOR, Role.SECRETARY, Role.REGISTRAR)
 """The secretary sends notices, the registrar asks members for another address, and the operator mends the mail server."""
 
 deliveries_router = APIRouter(
-    prefix="/v1", tags=["Read the webhook delivery log"], route_class=WorkRoute
+    prefix="/v1", tags=["Read the webhook delivery log"], route_class=ServiceRoute
 )
 
 DeliveryId = Annotated[str, id_path("dlv")]
@@ -280,7 +276,7 @@ DeliveryId = Annotated[str, id_path("dlv")]
 )
 async def list_deliveries(
     endpoint_id: EndpointId,
-    desk: CurrentEndpointsDesk,
+    ctx: CurrentEndpointsContext,
     pager: CurrentPager,
     status: Annotated[
         DeliveryStatus | None, Query(description="Only deliveries with this status.")
@@ -291,15 +287,15 @@ async def list_deliveries(
     Delivered and failed ones are deleted after the period that the operator has set (90 days by default).
     """
     page = await pager.page(
-        desk.reading,
+        ctx.db,
         delivery_log.log_of_endpoint(by_status=status is not None),
-        lambda row: DeliveryOut.of(row, desk.url),
+        lambda row: DeliveryOut.of(row, ctx.url),
         endpoint_id=endpoint_id,
-        member_id=desk.own_member,
+        member_id=ctx.own_member,
         status=status,
     )
     if not page.items:  # 404 if there is no such endpoint
-        await endpoints_store.get_endpoint(desk.reading, endpoint_id, desk.own_member)
+        await endpoints_store.get_endpoint(ctx.db, endpoint_id, ctx.own_member)
     return page
 
 
@@ -309,19 +305,19 @@ async def list_deliveries(
     status_code=202,
     summary="Send a webhook again",
 )
-async def redeliver(delivery_id: DeliveryId, desk: CurrentEndpointsDesk) -> DeliveryOut:
+async def redeliver(delivery_id: DeliveryId, ctx: CurrentEndpointsContext) -> DeliveryOut:
     """It has the same `webhook-id` as before. A webhook that waits for its next attempt is sent now, unless it is an ownership check."""
-    (row, *_) = await delivery_log.get_attempts(desk.work, delivery_id, desk.own_member)
-    await recovery.deliver_again(desk.work, delivery_id, row.endpoint_id)
-    (row, *_) = await delivery_log.get_attempts(desk.work, delivery_id, desk.own_member)
-    return DeliveryOut.of(row, desk.url)
+    (row, *_) = await delivery_log.get_attempts(ctx.tx, delivery_id, ctx.own_member)
+    await recovery.deliver_again(ctx.tx, delivery_id, row.endpoint_id)
+    (row, *_) = await delivery_log.get_attempts(ctx.tx, delivery_id, ctx.own_member)
+    return DeliveryOut.of(row, ctx.url)
 
 
 @deliveries_router.get(
     "/events", dependencies=[Depends(OWNERS)], summary="Read events instead of receiving them"
 )
 async def list_events(
-    desk: CurrentEndpointsDesk,
+    ctx: CurrentEndpointsContext,
     after: Annotated[
         str, Query(pattern=id_pattern("whm"), description="`next` of the previous response.")
     ] = FIRST,
@@ -333,16 +329,16 @@ async def list_events(
 
     They go back as far as the delivery log, whose period the operator sets (90 days by default). Ask again with `next` for later events. It stays the same while there are none.
     """
-    rows = await desk.reading.rows(
+    rows = await ctx.db.rows(
         recovery.EVENTS,
-        member_id=desk.own_member,
-        subject=desk.own_subject,
+        member_id=ctx.own_member,
+        subject=ctx.own_subject,
         after=after,
-        before=await recovery.newest_complete(desk.reading),
+        before=await recovery.newest_complete(ctx.db),
         limit=limit,
     )
     messages = [from_row(Message, row) for row in rows]
-    return EventsOut.of(messages, after, desk.own_member, desk.url)
+    return EventsOut.of(messages, after, ctx.own_member, ctx.url)
 
 
 @deliveries_router.get(
@@ -351,16 +347,14 @@ async def list_events(
     summary="How deliveries succeed at each endpoint",
 )
 async def list_receivers(
-    desk: CurrentEndpointsDesk,
+    ctx: CurrentEndpointsContext,
     pager: CurrentPager,
     failing: Annotated[
         bool, Query(description="Only endpoints that are disabled or whose last attempt failed.")
     ] = False,
 ) -> Page[ReceiverOut]:
     """Webhook endpoints and contact addresses of all members, with their deliveries of the last seven days."""
-    return await pager.page(
-        desk.reading, delivery_log.receivers(only_failing=failing), ReceiverOut.of
-    )
+    return await pager.page(ctx.db, delivery_log.receivers(only_failing=failing), ReceiverOut.of)
 
 
 @deliveries_router.get(
@@ -368,9 +362,9 @@ async def list_receivers(
     dependencies=[Depends(WATCHERS)],
     summary="How deliveries succeed at one endpoint",
 )
-async def read_receiver(endpoint_id: EndpointId, desk: CurrentEndpointsDesk) -> ReceiverOut:
+async def read_receiver(endpoint_id: EndpointId, ctx: CurrentEndpointsContext) -> ReceiverOut:
     """A webhook endpoint or the contact address of a member."""
-    return ReceiverOut.of(await delivery_log.get_receiver(desk.reading, endpoint_id))
+    return ReceiverOut.of(await delivery_log.get_receiver(ctx.db, endpoint_id))
 
 
 @deliveries_router.post(
@@ -379,13 +373,13 @@ async def read_receiver(endpoint_id: EndpointId, desk: CurrentEndpointsDesk) -> 
     summary="Send e-mail to a contact address again",
 )
 @declares(NotAllowedNow)
-async def enable_receiver(endpoint_id: EndpointId, desk: CurrentEndpointsDesk) -> ReceiverOut:
+async def enable_receiver(endpoint_id: EndpointId, ctx: CurrentEndpointsContext) -> ReceiverOut:
     """For a contact address that was disabled, after the member or the mail server has mended the fault.
 
     Waiting e-mail is sent. The response is 404 for a webhook endpoint, which only its owner can enable.
     """
-    await enable_address(desk.work, endpoint_id)
-    return await read_receiver(endpoint_id, desk)
+    await enable_address(ctx.tx, endpoint_id)
+    return await read_receiver(endpoint_id, ctx)
 
 
 @deliveries_router.post(
@@ -394,12 +388,12 @@ async def enable_receiver(endpoint_id: EndpointId, desk: CurrentEndpointsDesk) -
     status_code=204,
     summary="Report an e-mail that came back",
 )
-async def take_bounce(desk: CurrentEndpointsDesk, request: Request) -> None:
+async def take_bounce(ctx: CurrentEndpointsContext, request: Request) -> None:
     """Let your mail server send its delivery reports here (RFC 3464).
 
     Addresses that do not exist are disabled, and the registrars hear of them. Other reasons are logged and count in the metric `mail_refused`.
     """
-    await deliveries.take_bounce(desk.work, await request.body())
+    await deliveries.take_bounce(ctx.tx, await request.body())
 
 
 @deliveries_router.get(
@@ -407,13 +401,13 @@ async def take_bounce(desk: CurrentEndpointsDesk, request: Request) -> None:
     dependencies=[Depends(OWNERS)],
     summary="A delivery with every attempt",
 )
-async def read_delivery(delivery_id: DeliveryId, desk: CurrentEndpointsDesk) -> DeliveryDetailOut:
+async def read_delivery(delivery_id: DeliveryId, ctx: CurrentEndpointsContext) -> DeliveryDetailOut:
     """The request body, and the result of each attempt.
 
     An attempt includes the start of the response, except for endpoints in private networks.
     """
-    attempts = await delivery_log.get_attempts(desk.reading, delivery_id, desk.own_member)
-    return DeliveryDetailOut.detailed(attempts, desk.keyring, desk.url)
+    attempts = await delivery_log.get_attempts(ctx.db, delivery_id, ctx.own_member)
+    return DeliveryDetailOut.detailed(attempts, ctx.keyring, ctx.url)
 
 
 _SENT_AT = "2026-03-10T04:00:00Z"
@@ -462,12 +456,12 @@ event_types_router = APIRouter(
     prefix="/v1",
     tags=["Read the types of webhooks"],
     dependencies=[Depends(PUBLIC_ACCESS)],
-    route_class=WorkRoute,
+    route_class=ServiceRoute,
 )
 
 
 @event_types_router.get("/event-types", summary="All types of webhooks")
-async def list_event_types(desk: CurrentDesk) -> Page[EventTypeOut]:
+async def list_event_types(ctx: CurrentContext) -> Page[EventTypeOut]:
     """Each type with its meaning, the JSON schema of its body and an example. All types are on one page."""
-    types = [EventTypeOut.of(event_type, desk.url) for event_type in EVENT_TYPES.values()]
+    types = [EventTypeOut.of(event_type, ctx.url) for event_type in EVENT_TYPES.values()]
     return Page(items=types, next_cursor=None)

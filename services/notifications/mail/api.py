@@ -10,11 +10,11 @@ from fastapi.responses import HTMLResponse
 from jinja2 import Environment, FileSystemLoader
 from pydantic import Field
 
-from services.notifications.desk import CurrentDesk
+from services.notifications.context import CurrentContext
 from services.notifications.mail.store.mailbox import count_waiting, find_fault, note_fault
 from services.notifications.mail.usecases.unsubscription import Ended, end, ended_by
 from shared.http.access import PUBLIC_ACCESS, role
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.http.strict import Body, Choice
 from shared.http.views import View, sent, shown
 from shared.kernel.actor import Role
@@ -30,7 +30,7 @@ router = APIRouter(
     prefix="/v1/inbox/unsubscriptions",
     tags=["Inbox"],
     dependencies=[Depends(PUBLIC_ACCESS)],
-    route_class=WorkRoute,
+    route_class=ServiceRoute,
 )
 _templates = Environment(loader=FileSystemLoader(TEMPLATES), autoescape=True, trim_blocks=True)
 
@@ -50,9 +50,9 @@ Token = Annotated[str, InPath(max_length=200)]
     response_class=HTMLResponse,
     responses=UNKNOWN,
 )
-async def read_unsubscription(token: Token, desk: CurrentDesk) -> HTMLResponse:
+async def read_unsubscription(token: Token, ctx: CurrentContext) -> HTMLResponse:
     """It says which e-mail ends, and has a button. Only the button has an effect, because programs open links, too."""
-    return _page_about(token, ended_by(desk.keyring, token), is_done=False)
+    return _page_about(token, ended_by(ctx.keyring, token), is_done=False)
 
 
 @router.post(
@@ -61,11 +61,11 @@ async def read_unsubscription(token: Token, desk: CurrentDesk) -> HTMLResponse:
     response_class=HTMLResponse,
     responses=UNKNOWN,
 )
-async def confirm_unsubscription(token: Token, desk: CurrentDesk) -> HTMLResponse:
+async def confirm_unsubscription(token: Token, ctx: CurrentContext) -> HTMLResponse:
     """The button of the page. The response is a page, also if the e-mail has ended before."""
-    ended = ended_by(desk.keyring, token)
+    ended = ended_by(ctx.keyring, token)
     if ended is not None:
-        await end(desk.work, ended)
+        await end(ctx.tx, ended)
     return _page_about(token, ended, is_done=True)
 
 
@@ -75,7 +75,9 @@ def _page_about(token: str, ended: Ended | None, *, is_done: bool) -> HTMLRespon
     return HTMLResponse(page, 200 if ended else 404, HEADERS)
 
 
-mailbox_router = APIRouter(prefix="/v1/mailbox", tags=["Watch the mailbox"], route_class=WorkRoute)
+mailbox_router = APIRouter(
+    prefix="/v1/mailbox", tags=["Watch the mailbox"], route_class=ServiceRoute
+)
 
 
 class MailboxOut(View):
@@ -112,12 +114,12 @@ class ReportMailbox(Body):
 
 
 @mailbox_router.get("", dependencies=[Depends(PUBLIC_ACCESS)], summary="Whether e-mail can be sent")
-async def read_mailbox(desk: CurrentDesk) -> MailboxOut:
+async def read_mailbox(ctx: CurrentContext) -> MailboxOut:
     """A refused recipient does not count. It ends by itself when the mailbox works again."""
-    known = await find_fault(desk.reading)
-    if known is None or not desk.actor.roles:
+    known = await find_fault(ctx.db)
+    if known is None or not ctx.actor.roles:
         return MailboxOut(is_refusing=known is not None)
-    waiting = await count_waiting(desk.reading)
+    waiting = await count_waiting(ctx.db)
     return MailboxOut(
         is_refusing=True,
         fault=known.fault,
@@ -133,9 +135,9 @@ async def read_mailbox(desk: CurrentDesk) -> MailboxOut:
     dependencies=[Depends(role(Role.OPERATOR))],
     summary="Report on the mailbox",
 )
-async def report_mailbox(body: ReportMailbox, desk: CurrentDesk) -> None:
+async def report_mailbox(body: ReportMailbox, ctx: CurrentContext) -> None:
     """Sign-in by e-mail calls this, because it sends its codes itself, and can be another process.
 
     A fault raises the alarm, but stops no e-mail.
     """
-    await note_fault(desk.work, body.fault)
+    await note_fault(ctx.tx, body.fault)

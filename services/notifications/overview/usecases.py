@@ -10,8 +10,8 @@ from services.notifications.circulars.domain.circular import next_reminder
 from services.notifications.circulars.store import circulars, reach
 from services.notifications.circulars.store.blocking import notice_about
 from services.notifications.circulars.usecases.circulars import ask_to_acknowledge
-from services.notifications.mail.store import last_contacts, letters
-from services.notifications.mail.usecases.letter_box import tell_of_unreached
+from services.notifications.mail.store import emails, last_contacts
+from services.notifications.mail.usecases.email_queue import tell_of_unreached
 from services.notifications.notices.domain.announcement import Announcement
 from services.notifications.notices.store.notices import names_of
 from services.notifications.notices.wording import (
@@ -35,85 +35,85 @@ from shared.contracts.notifications import (
 )
 from shared.db.erasing import empty_events
 from shared.db.pending import move_pending
-from shared.db.personal import announce_if_new, former_among
-from shared.db.rulebooks import keep_days, rulebook_in_force
-from shared.db.transaction import Work
+from shared.db.personal import former_among, publish_if_new
+from shared.db.rulebooks import rulebook_in_force, save_days_off
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Issuer
 from shared.kernel.ids import ID_DIGITS, new_id
 
 
-async def with_successors(work: Work, event: Event, news: Announcement) -> Announcement:
+async def with_successors(tx: Transaction, event: Event, news: Announcement) -> Announcement:
     """Address news of a petition also to the successors of its unit. The events of cases name them already."""
     if not isinstance(event, PetitionAdvanced | PetitionCorrected):
         return news
-    units = (event.member_id, *await petitions.successors_in(work, event.petition_id))
+    units = (event.member_id, *await petitions.successors_in(tx, event.petition_id))
     return replace(news, audience=replace(news.audience, member_ids=units))
 
 
-async def write_after_exit(work: Work, event: Event, issuer: Issuer | None, sender: str) -> None:
+async def write_after_exit(
+    tx: Transaction, event: Event, issuer: Issuer | None, sender: str
+) -> None:
     """Send the notice about ``event`` to the last contact address of each unit that it concerns and that has left.
 
     The letter has the answer to a petition, because nobody may be left to sign in. Of a case, e-mail has only the title.
     """
-    units = await last_contacts.left_among(work, await _concerned(work, event))
+    units = await last_contacts.left_among(tx, await _concerned(tx, event))
     if not units:
         return
-    notice = await notice_about(work, event.aggregate_id, event.type, work.event_id)
+    notice = await notice_about(tx, event.aggregate_id, event.type, tx.event_id)
     fields = {"title": notice.title, "contact": parseaddr(sender)[1], "answer": None}
     if isinstance(event, PetitionAdvanced | PetitionCorrected):
-        petition = await petitions.get_petition(work, id=event.petition_id)
+        petition = await petitions.get_petition(tx, id=event.petition_id)
         is_forwarded = isinstance(event, PetitionAdvanced) and event.department is not None
         fields |= {"petition": event.title, "answer": None if is_forwarded else petition.answer}
-    names = await names_of(work, units)
-    due_at = (await rulebook_in_force(work)).office_time(work.now, work.zone)
-    addresses = await last_contacts.addresses_for(work, notice.id, units, issuer)
-    await tell_of_unreached(work, [unit for unit in units if unit not in addresses])
+    names = await names_of(tx, units)
+    due_at = (await rulebook_in_force(tx)).office_time(tx.now, tx.zone)
+    addresses = await last_contacts.addresses_for(tx, notice.id, units, issuer)
+    await tell_of_unreached(tx, [unit for unit in units if unit not in addresses])
     for unit, address in addresses.items():
-        if address and not await letters.has_last_letter(work, notice.id, unit, address):
-            texts = email_parts(AFTER_EXIT_EMAIL, work.zone, fields | names[unit])
+        if address and not await emails.has_last_email(tx, notice.id, unit, address):
+            texts = email_parts(AFTER_EXIT_EMAIL, tx.zone, fields | names[unit])
             whose = {"member_id": unit, "notice_id": notice.id}
-            await letters.add_letter(
-                work, new_id("ltr"), address, texts, notice.link, due_at, **whose
-            )
+            await emails.add_email(tx, new_id("ltr"), address, texts, notice.link, due_at, **whose)
 
 
-async def _concerned(work: Work, event: Event) -> list[str]:
+async def _concerned(tx: Transaction, event: Event) -> list[str]:
     if isinstance(event, ResultPublished):
         return [event.member_id] if event.member_id else []
     if isinstance(event, PetitionAdvanced | PetitionCorrected):
-        return [event.member_id, *await petitions.successors_in(work, event.petition_id)]
+        return [event.member_id, *await petitions.successors_in(tx, event.petition_id)]
     return list(audience_of(event, TEMPLATES[event.type].to).member_ids)
 
 
-async def follow_days(work: Work, event: DaysEntered) -> None:
+async def follow_days(tx: Transaction, event: DaysEntered) -> None:
     """Keep the days, and move running last days off them. Members that have not acknowledged a circular hear the new one."""
-    moves = await keep_days(work, event)
-    rulebook = await rulebook_in_force(work)
-    for id in await circulars_ending_on(work, list(moves)):
-        circular = await circulars.lock_circular(work, id)
-        awaited = await reach.get_awaited(work, id)
+    moves = await save_days_off(tx, event)
+    rulebook = await rulebook_in_force(tx)
+    for id in await circulars_ending_on(tx, list(moves)):
+        circular = await circulars.lock_circular(tx, id)
+        awaited = await reach.get_awaited(tx, id)
         last_day = moves[awaited.due_on]
-        await set_last_day(work, awaited.notice_id, last_day)
+        await set_last_day(tx, awaited.notice_id, last_day)
         if circular.remind_on is not None:  # else nobody is to be reminded, as of a blocked text
-            circular.remind_on = next_reminder(last_day, work.today, rulebook)
-            await circulars.save_circular(work, circular)
-            await ask_to_acknowledge(work, circular, await reach.get_awaited(work, id))
-    await move_pending(work, NotificationsActAdvanced, moves)
+            circular.remind_on = next_reminder(last_day, tx.today, rulebook)
+            await circulars.save_circular(tx, circular)
+            await ask_to_acknowledge(tx, circular, await reach.get_awaited(tx, id))
+    await move_pending(tx, NotificationsActAdvanced, moves)
 
 
 LIST_ID = f"fup_{'0' * ID_DIGITS}"
 
 
-async def delete_copies(work: Work, event: DataDeleted) -> None:
+async def delete_copies(tx: Transaction, event: DataDeleted) -> None:
     """Remove what events, letters, notices and logs repeat of it. The hashes of notices stay in the public log."""
-    await store.empty_names_of_returns(work, event.returning_members)
-    await empty_events(work, event)
-    await store.delete_contacts(work, event.last_contacts)
-    await store.empty_former_contacts(work, [*event.former_contacts, *event.last_contacts])
-    await store.empty_texts(work, event.application_ids, event.representative_ids)
+    await store.empty_names_of_returns(tx, event.returning_members)
+    await empty_events(tx, event)
+    await store.delete_contacts(tx, event.last_contacts)
+    await store.empty_former_contacts(tx, [*event.former_contacts, *event.last_contacts])
+    await store.empty_texts(tx, event.application_ids, event.representative_ids)
 
 
-async def list_petitioners(work: Work) -> int:
+async def list_petitioners(tx: Transaction) -> int:
     """Announce the former units with an open petition, if they have changed. Their last addresses are still needed."""
-    units = await former_among(work, await store.units_with_open_petitions(work))
-    return await announce_if_new(work, PetitionersListed(list_id=LIST_ID, units=units))
+    units = await former_among(tx, await store.units_with_open_petitions(tx))
+    return await publish_if_new(tx, PetitionersListed(list_id=LIST_ID, units=units))

@@ -5,7 +5,7 @@ from typing import Annotated, Any
 
 from fastapi import APIRouter, Depends, Query
 
-from services.notifications.desk import NotificationsDesk
+from services.notifications.context import NotificationsContext
 from services.notifications.petitions import store, usecases
 from services.notifications.petitions.domain import Petition, PetitionStatus, Step, StepKind
 from services.notifications.petitions.errors import AnswerUnchanged, PetitionsUnknown
@@ -20,17 +20,17 @@ from services.notifications.petitions.schemas import (
 from shared.db.rows import from_row
 from shared.db.searching import words_of
 from shared.http.access import Access, role
+from shared.http.approvals import PENDING_APPROVAL
 from shared.http.declarations import declares
 from shared.http.dependencies import id_path
-from shared.http.kept_requests import KEPT
 from shared.http.paging import CurrentPager, Page
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.http.strict import Line
 from shared.kernel.actor import Role, Scope
 from shared.kernel.lifecycle import NotAllowedNow
 
 
-class PetitionsDesk(NotificationsDesk):
+class PetitionsContext(NotificationsContext):
     """Shows petitions."""
 
     def petition(self, petition: Petition) -> PetitionOut:
@@ -38,34 +38,34 @@ class PetitionsDesk(NotificationsDesk):
         return PetitionOut.of(petition, self.actor, self.url)
 
 
-CurrentPetitionsDesk = Annotated[PetitionsDesk, Depends(PetitionsDesk.of_request)]
+CurrentPetitionsContext = Annotated[PetitionsContext, Depends(PetitionsContext.of_request)]
 
 READERS = Access(roles=frozenset({Role.SECRETARY}), scope=Scope.CIRCULARS, former=True)
 MEMBERS = Access(scope=Scope.CIRCULARS, seen_by=READERS)
 SECRETARY = role(Role.SECRETARY, seen_by=READERS)
 
 router = APIRouter(
-    prefix="/v1/petitions", tags=["Pass on wishes and demands of members"], route_class=WorkRoute
+    prefix="/v1/petitions", tags=["Pass on wishes and demands of members"], route_class=ServiceRoute
 )
 
 PetitionId = Annotated[str, id_path("pet")]
 
 
-def _seen_by(desk: PetitionsDesk) -> dict[str, Any]:
-    return {} if desk.is_secretary else {"reader": desk.own_member}
+def _seen_by(ctx: PetitionsContext) -> dict[str, Any]:
+    return {} if ctx.is_secretary else {"reader": ctx.own_member}
 
 
 @router.post("", dependencies=[Depends(MEMBERS)], status_code=201, summary="Submit a petition")
 @declares(location=True)
-async def submit_petition(body: SubmitPetition, desk: CurrentPetitionsDesk) -> PetitionOut:
+async def submit_petition(body: SubmitPetition, ctx: CurrentPetitionsContext) -> PetitionOut:
     """A wish or demand of your unit. The secretary passes it on or answers it, and you get a notice of each step."""
-    petition = await usecases.submit_petition(desk.work, desk.actor, body.title, body.text)
-    return desk.created(desk.petition(petition))
+    petition = await usecases.submit_petition(ctx.tx, ctx.actor, body.title, body.text)
+    return ctx.created(ctx.petition(petition))
 
 
 @router.get("", dependencies=[Depends(READERS)], summary="Petitions, the latest first")
 async def list_petitions(
-    desk: CurrentPetitionsDesk,
+    ctx: CurrentPetitionsContext,
     pager: CurrentPager,
     status: Annotated[
         PetitionStatus | None, Query(description="Only petitions with this status.")
@@ -74,61 +74,61 @@ async def list_petitions(
 ) -> Page[PetitionOut]:
     """The secretary sees all petitions, a unit its own and those of the units that have merged into it."""
     wanted = {"status": status, "words": words_of(q)}
-    filters = _seen_by(desk) | {name: value for name, value in wanted.items() if value}
+    filters = _seen_by(ctx) | {name: value for name, value in wanted.items() if value}
     return await pager.page(
-        desk.reading,
+        ctx.db,
         store.petitions_shown(frozenset(filters)),
-        lambda row: desk.petition(from_row(Petition, row)),
+        lambda row: ctx.petition(from_row(Petition, row)),
         **filters,
     )
 
 
 @router.get("/{petition_id}", dependencies=[Depends(READERS)], summary="One petition")
-async def read_petition(petition_id: PetitionId, desk: CurrentPetitionsDesk) -> PetitionOut:
+async def read_petition(petition_id: PetitionId, ctx: CurrentPetitionsContext) -> PetitionOut:
     """With every step of the organ."""
-    return desk.petition(await store.get_petition(desk.reading, id=petition_id, **_seen_by(desk)))
+    return ctx.petition(await store.get_petition(ctx.db, id=petition_id, **_seen_by(ctx)))
 
 
 @router.post(
     "/forwarding", dependencies=[Depends(SECRETARY)], summary="Record that petitions were forwarded"
 )
 @declares(NotAllowedNow, PetitionsUnknown)
-async def forward_petitions(body: ForwardPetitions, desk: CurrentPetitionsDesk) -> PetitionsOut:
+async def forward_petitions(body: ForwardPetitions, ctx: CurrentPetitionsContext) -> PetitionsOut:
     """Petitions about the same subject can be forwarded together, also several times."""
     step = Step(
         kind=StepKind.FORWARDING,
-        at=desk.work.now,
-        by=desk.own_subject,
+        at=ctx.tx.now,
+        by=ctx.own_subject,
         text=body.text,
         department=body.department,
         receipt=body.receipt,
     )
-    return await _taken(body.petitions, step, desk)
+    return await _taken(body.petitions, step, ctx)
 
 
 @router.post("/answer", dependencies=[Depends(SECRETARY)], summary="Answer petitions")
 @declares(NotAllowedNow, PetitionsUnknown)
-async def answer_petitions(body: AnswerPetitions, desk: CurrentPetitionsDesk) -> PetitionsOut:
+async def answer_petitions(body: AnswerPetitions, ctx: CurrentPetitionsContext) -> PetitionsOut:
     """All named petitions get the same answer. Only two secretaries can correct it."""
-    step = Step(kind=StepKind.ANSWER, at=desk.work.now, by=desk.own_subject, text=body.text)
-    return await _taken(body.petitions, step, desk)
+    step = Step(kind=StepKind.ANSWER, at=ctx.tx.now, by=ctx.own_subject, text=body.text)
+    return await _taken(body.petitions, step, ctx)
 
 
 @router.post(
     "/{petition_id}/correction",
     dependencies=[Depends(SECRETARY)],
     summary="Correct the answer to a petition",
-    responses=KEPT,
+    responses=PENDING_APPROVAL,
 )
 @declares(AnswerUnchanged, approval=True)
 async def correct_answer(
-    petition_id: PetitionId, body: CorrectAnswer, desk: CurrentPetitionsDesk
+    petition_id: PetitionId, body: CorrectAnswer, ctx: CurrentPetitionsContext
 ) -> PetitionOut:
     """It needs a second secretary. The new answer is a further step, the former one stays, and the member is told."""
-    step = Step(kind=StepKind.ANSWER, at=desk.work.now, by=desk.own_subject, text=body.text)
-    return desk.petition(await usecases.correct_answer(desk.work, petition_id, step))
+    step = Step(kind=StepKind.ANSWER, at=ctx.tx.now, by=ctx.own_subject, text=body.text)
+    return ctx.petition(await usecases.correct_answer(ctx.tx, petition_id, step))
 
 
-async def _taken(ids: Sequence[str], step: Step, desk: PetitionsDesk) -> PetitionsOut:
-    taken = await usecases.take_step(desk.work, ids, step)
-    return PetitionsOut(items=[desk.petition(one) for one in taken])
+async def _taken(ids: Sequence[str], step: Step, ctx: PetitionsContext) -> PetitionsOut:
+    taken = await usecases.take_step(ctx.tx, ids, step)
+    return PetitionsOut(items=[ctx.petition(one) for one in taken])

@@ -6,8 +6,8 @@ from services.notifications.petitions import store
 from services.notifications.petitions.domain import Petition, Step
 from services.notifications.petitions.errors import PetitionsUnknown
 from shared.contracts.notifications import PetitionAdvanced, PetitionCorrected, PetitionSubmitted
-from shared.db.pending import ask_second
-from shared.db.transaction import Work
+from shared.db.pending import require_approval
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Role, member_of
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
@@ -15,27 +15,27 @@ from shared.kernel.pending import Change, Question
 from shared.kernel.text import Text
 
 
-async def submit_petition(work: Work, actor: Actor, title: str, text: str) -> Petition:
+async def submit_petition(tx: Transaction, actor: Actor, title: str, text: str) -> Petition:
     """Submit a petition of the caller's unit. The secretary gets a notice."""
     petition = Petition(
-        new_id("pet"), member_of(actor), title, text, created_at=work.now, updated_at=work.now
+        new_id("pet"), member_of(actor), title, text, created_at=tx.now, updated_at=tx.now
     )
-    await store.save_petitions(work, petition)
-    await work.announce(PetitionSubmitted(petition_id=petition.id, title=title))
+    await store.save_petitions(tx, petition)
+    await tx.publish(PetitionSubmitted(petition_id=petition.id, title=title))
     return petition
 
 
-async def take_step(work: Work, ids: Sequence[str], step: Step) -> list[Petition]:
+async def take_step(tx: Transaction, ids: Sequence[str], step: Step) -> list[Petition]:
     """Record one step for several petitions, all or none. Each member gets a notice. Raises PetitionsUnknown."""
-    known = await store.lock_petitions(work, ids)
+    known = await store.lock_petitions(tx, ids)
     unknown = [place for place, id in enumerate(ids) if id not in known]
     if unknown:
         raise PetitionsUnknown(pointers=[f"/petitions/{place}" for place in unknown])
     taken = [known[id] for id in ids]
     for petition in taken:
         petition.take(step)
-    await store.save_petitions(work, *taken)
-    await work.announce(
+    await store.save_petitions(tx, *taken)
+    await tx.publish(
         *(
             PetitionAdvanced(
                 petition_id=petition.id,
@@ -49,20 +49,20 @@ async def take_step(work: Work, ids: Sequence[str], step: Step) -> list[Petition
     return taken
 
 
-async def correct_answer(work: Work, petition_id: str, answer: Step) -> Petition:
+async def correct_answer(tx: Transaction, petition_id: str, answer: Step) -> Petition:
     """Replace the answer to a petition. It needs a second secretary. The member gets a notice."""
-    petition = (await store.lock_petitions(work, [petition_id])).get(petition_id)
+    petition = (await store.lock_petitions(tx, [petition_id])).get(petition_id)
     if petition is None:
         raise NotFound
     petition.correct(answer)
-    await store.save_petitions(work, petition)
+    await store.save_petitions(tx, petition)
     title, unit = petition.title, petition.member_id
-    await work.announce(PetitionCorrected(petition_id=petition_id, member_id=unit, title=title))
+    await tx.publish(PetitionCorrected(petition_id=petition_id, member_id=unit, title=title))
     question = Question(
         title=Text(f"更正对“{title}”的答复", f"Correct the answer to “{title}”"),
         changes=(Change("answer", petition.steps[-2].text, answer.text),),
         roles=frozenset({Role.SECRETARY}),
-        members=(unit, *await store.successors_in(work, petition_id)),
+        members=(unit, *await store.successors_in(tx, petition_id)),
     )
-    await ask_second(work, question)
+    await require_approval(tx, question)
     return petition

@@ -17,7 +17,7 @@ from shared.http.problems import (
     Unavailable,
     status_of,
 )
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.http.spreadsheet import CSV, XLSX
 from shared.kernel.errors import Refusal, TooOften
 from shared.kernel.lifecycle import NotAllowedNow
@@ -145,7 +145,7 @@ def _completed(document: dict[str, Any], app: FastAPI) -> dict[str, Any]:
 
 
 def _complete_operations(paths: dict[str, Any], app: FastAPI) -> None:
-    routes = [route for route in app.routes if isinstance(route, WorkRoute)]
+    routes = [route for route in app.routes if isinstance(route, ServiceRoute)]
     declarations = [route.declaration for route in routes]
     of_approved = {error for one in declarations if one.approval for error in one.errors}
     for route in routes:
@@ -167,7 +167,7 @@ def _complete_operations(paths: dict[str, Any], app: FastAPI) -> None:
             operation["security"].append({"token": []})
 
 
-def _approval_errors(route: WorkRoute, of_approved: Errors) -> Errors:
+def _approval_errors(route: ServiceRoute, of_approved: Errors) -> Errors:
     """The errors of the two-person rule. The same request from a second officer counts as the approval."""
     if route.declaration.runs_approved:
         return of_approved
@@ -185,7 +185,7 @@ def _input_errors(operation: dict[str, Any]) -> Errors:
     return {InvalidRequest} if is_validated else set()
 
 
-def _describe_success(operation: dict[str, Any], route: WorkRoute, method: str) -> None:
+def _describe_success(operation: dict[str, Any], route: ServiceRoute, method: str) -> None:
     success = operation["responses"][min(operation["responses"])]
     if route.is_list:
         success["content"] |= {CSV: {"schema": {"type": "string"}}, XLSX: _BINARY}

@@ -9,9 +9,9 @@ from sqlalchemy import Row
 
 from shared.db.acts import ACTS, OF_UNIT
 from shared.http.access import Access, role
-from shared.http.dependencies import CurrentReading, id_path
+from shared.http.dependencies import CurrentReader, id_path
 from shared.http.paging import CurrentPager, Page
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.http.views import SubjectOut, View
 from shared.kernel.actor import Role, Scope
 
@@ -33,13 +33,15 @@ class ActOut(View):
 @cache
 def acts_router(service: str, *readers: Role) -> APIRouter:
     """The routes ``/operations/{service}/acts``, for the secretary, the authority and ``readers``. A unit reads its own."""
-    router = APIRouter(prefix=f"/operations/{service}", route_class=WorkRoute, tags=["operations"])
+    router = APIRouter(
+        prefix=f"/operations/{service}", route_class=ServiceRoute, tags=["operations"]
+    )
     officers = role(Role.SECRETARY, Role.AUTHORITY, *readers)
     with_unit = Access(roles=officers.roles, scope=Scope.ALL, own="member_id", former=True)
 
     @router.get("/acts", dependencies=[Depends(officers)], summary="Who changed what")
     async def list_acts(
-        reading: CurrentReading,
+        db: CurrentReader,
         pager: CurrentPager,
         resource: Annotated[
             str,
@@ -49,16 +51,16 @@ def acts_router(service: str, *readers: Role) -> APIRouter:
         ] = "",
     ) -> Page[ActOut]:
         """All successful changes, latest first. Votes, and the reading and acknowledging of notices are not recorded."""
-        return await pager.page(reading, ACTS, _act, resource=resource)
+        return await pager.page(db, ACTS, _act, resource=resource)
 
     @router.get(
         "/acts/{member_id}", dependencies=[Depends(with_unit)], summary="Who did what for a unit"
     )
     async def list_acts_for_unit(
-        member_id: Annotated[str, id_path("mem")], reading: CurrentReading, pager: CurrentPager
+        member_id: Annotated[str, id_path("mem")], db: CurrentReader, pager: CurrentPager
     ) -> Page[ActOut]:
         """The changes that its representatives made, latest first. What officers did about the unit is not among them."""
-        return await pager.page(reading, OF_UNIT, _act, member_id=member_id)
+        return await pager.page(db, OF_UNIT, _act, member_id=member_id)
 
     return router
 

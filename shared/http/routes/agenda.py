@@ -10,11 +10,11 @@ from pydantic import AwareDatetime, Field, StringConstraints
 
 from shared.db.calendars import end_calendar, open_calendar, owner_of
 from shared.db.mandates import Represented
-from shared.db.transaction import Reading
+from shared.db.transaction import Reader
 from shared.http.access import PUBLIC_ACCESS, Access
 from shared.http.declarations import declares
-from shared.http.dependencies import CurrentActor, CurrentReading, CurrentWork, PublicUrl
-from shared.http.route import WorkRoute
+from shared.http.dependencies import CurrentActor, CurrentReader, CurrentTransaction, PublicUrl
+from shared.http.route import ServiceRoute
 from shared.http.strict import NOT_A_NUMBER, Body
 from shared.http.views import BasisOut, View, sent, shown
 from shared.http.withheld import WithheldActions, WithheldOut
@@ -27,7 +27,7 @@ DAYS = 90
 DEFAULT_LIMIT, MOST = 100, 500
 RANDOM = r"^[A-Za-z0-9_-]{43}$"
 
-Coming = Callable[[Reading, Actor, Span], Awaitable[Sequence[Due]]]
+Coming = Callable[[Reader, Actor, Span], Awaitable[Sequence[Due]]]
 """What falls due, as far as a caller can see it. It can contain more than the span."""
 
 Limit = Annotated[
@@ -132,13 +132,13 @@ class AgendaOut(View):
 def agenda_router(service: str, allowed: Access, coming: Coming) -> APIRouter:
     """The agenda of ``service`` for the callers that are ``allowed``, and their calendars."""
     router = APIRouter(
-        prefix=f"/v1/{service}-agenda", tags=["See what falls due"], route_class=WorkRoute
+        prefix=f"/v1/{service}-agenda", tags=["See what falls due"], route_class=ServiceRoute
     )
     own = [Depends(allowed)]
 
     @router.get("", name=f"read_{service}_agenda", summary="What falls due", dependencies=own)
     async def read_agenda(
-        reading: CurrentReading,
+        db: CurrentReader,
         actor: CurrentActor,
         public_url: PublicUrl,
         days: Annotated[int, Query(ge=1, le=366)] = DAYS,
@@ -149,9 +149,9 @@ def agenda_router(service: str, allowed: Access, coming: Coming) -> APIRouter:
         overdue: Overdue = False,
     ) -> AgendaOut:
         """What happens in the next days if nobody acts, as far as you can see it."""
-        until = await _end_of_day(reading, days)
+        until = await _end_of_day(db, days)
         span = Span(until, limit, after or LONG_AGO, mine, about, overdue)
-        return _agenda(span, await coming(reading, actor, span), public_url, reading)
+        return _agenda(span, await coming(db, actor, span), public_url, db)
 
     _add_calendar(router, service, allowed, coming)
     return router
@@ -164,14 +164,16 @@ def _add_calendar(router: APIRouter, service: str, allowed: Access, coming: Comi
     everyone = [Depends(PUBLIC_ACCESS)]
 
     @router.put("/calendar", name=f"open_{service}_calendar", summary="Open a calendar", **own)
-    async def open_own_calendar(body: OpenCalendar, work: CurrentWork, actor: CurrentActor) -> None:
+    async def open_own_calendar(
+        body: OpenCalendar, tx: CurrentTransaction, actor: CurrentActor
+    ) -> None:
         """Programs can read it at `calendar/{secret}` without a token. Your previous secret ends."""
-        await open_calendar(work, actor, body.secret)
+        await open_calendar(tx, actor, body.secret)
 
     @router.delete("/calendar", name=f"end_{service}_calendar", summary="End a calendar", **own)
-    async def end_own_calendar(work: CurrentWork, actor: CurrentActor) -> None:
+    async def end_own_calendar(tx: CurrentTransaction, actor: CurrentActor) -> None:
         """Its secret is no longer valid."""
-        await end_calendar(work, actor)
+        await end_calendar(tx, actor)
 
     @router.get(
         "/calendar/{secret}",
@@ -183,7 +185,7 @@ def _add_calendar(router: APIRouter, service: str, allowed: Access, coming: Comi
     async def read_calendar(
         secret: Annotated[str, Path(pattern=RANDOM)],
         request: Request,
-        reading: CurrentReading,
+        db: CurrentReader,
         public_url: PublicUrl,
         limit: Limit = MOST,
         after: After = None,
@@ -193,33 +195,33 @@ def _add_calendar(router: APIRouter, service: str, allowed: Access, coming: Comi
         Roles from your own provider do not count, because the suite does not hear when they end.
         """
         represented = request.app.state.service.represented
-        owner, mine = await _owner(reading, secret, allowed, represented)
-        until = await _end_of_day(reading, DAYS)
+        owner, mine = await _owner(db, secret, allowed, represented)
+        until = await _end_of_day(db, DAYS)
         span = Span(until, limit, after or LONG_AGO, mine)
-        found = await coming(reading, owner, span)
-        return _agenda(span, found, public_url, reading, with_titles=False)
+        found = await coming(db, owner, span)
+        return _agenda(span, found, public_url, db, with_titles=False)
 
 
 async def _owner(
-    reading: Reading, secret: str, allowed: Access, represented: Represented
+    db: Reader, secret: str, allowed: Access, represented: Represented
 ) -> tuple[Actor, bool]:
     """The owner of a calendar, and whether it has only duties. Raises NotFound, also if its mandate has ended."""
-    owner, is_officer = await owner_of(reading, secret) or (None, False)
+    owner, is_officer = await owner_of(db, secret) or (None, False)
     if owner is None or owner.subject is None:
         raise NotFound
     if owner.member_id is not None:
         given = owner.subject, allowed.scope or Scope.ALL, Former(allowed.former), owner.member_id
-        if not await represented(reading, *given):
+        if not await represented(db, *given):
             raise NotFound
     return owner, is_officer or owner.member_id is not None
 
 
-async def _end_of_day(reading: Reading, days: int) -> datetime:
-    return end_of(await reading.read_today() + timedelta(days=days), reading.zone)
+async def _end_of_day(db: Reader, days: int) -> datetime:
+    return end_of(await db.read_today() + timedelta(days=days), db.zone)
 
 
 def _agenda(
-    span: Span, found: Iterable[Due], url: str, reading: Reading, *, with_titles: bool = True
+    span: Span, found: Iterable[Due], url: str, db: Reader, *, with_titles: bool = True
 ) -> AgendaOut:
     wanted, until = span.first_of(found)
     items = [
@@ -228,7 +230,7 @@ def _agenda(
             url=f"{url}/v1/{due.path}",
             title_zh=due.title_zh if with_titles else None,
             title_en=due.title_en if with_titles else None,
-            due_on=civil_day(due.ends_at - due.ends_at.resolution, reading.zone),
+            due_on=civil_day(due.ends_at - due.ends_at.resolution, db.zone),
             ends_at=due.ends_at,
             binds=list(due.binds),
             is_mine=due.is_mine,

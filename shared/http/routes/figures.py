@@ -9,8 +9,8 @@ from fastapi import APIRouter, Depends, Header, Query, Response
 
 from shared.db.figures import Figures, counted
 from shared.http.access import role
-from shared.http.dependencies import CurrentReading
-from shared.http.route import WorkRoute
+from shared.http.dependencies import CurrentReader
+from shared.http.route import ServiceRoute
 from shared.http.spreadsheet import CSV, CSV_RESPONSE, as_csv
 from shared.http.strict import Day
 from shared.http.views import View, shown
@@ -49,7 +49,7 @@ class FiguresOut(View):
 def figures_router(service: str, figures: Figures, *readers: Role) -> APIRouter:
     """The counts of ``service`` for the secretary, the authority and ``readers``."""
     router = APIRouter(
-        prefix=f"/v1/{service}-figures", tags=["See what happened"], route_class=WorkRoute
+        prefix=f"/v1/{service}-figures", tags=["See what happened"], route_class=ServiceRoute
     )
     allowed = role(Role.SECRETARY, Role.AUTHORITY, *readers)
     COUNTS = counted(figures)  # noqa: N806 - a statement that is written once
@@ -63,7 +63,7 @@ def figures_router(service: str, figures: Figures, *readers: Role) -> APIRouter:
         responses=CSV_RESPONSE,
     )
     async def read_figures(
-        reading: CurrentReading,
+        db: CurrentReader,
         response: Response,
         from_day: Annotated[
             Day | None, Query(description="The first day. Default: 365 days up to the last one.")
@@ -72,11 +72,11 @@ def figures_router(service: str, figures: Figures, *readers: Role) -> APIRouter:
         accept: Annotated[str, Header()] = "",
     ) -> FiguresOut | Response:
         """Counts for the board and the authority. JSON, or CSV if `Accept` prefers `text/csv`."""
-        last = to_day or await reading.read_today()
+        last = to_day or await db.read_today()
         first = from_day or last - A_YEAR
         days: dict[str, Any] = {"from_day": first, "to_day": last}
-        row = await reading.one(
-            COUNTS, **days, since=start_of(first, reading.zone), until=end_of(last, reading.zone)
+        row = await db.one(
+            COUNTS, **days, since=start_of(first, db.zone), until=end_of(last, db.zone)
         )
         found = [FigureOut(name=name, count=row._mapping[name]) for name in figures]
         response.headers["Vary"] = "Accept"

@@ -9,12 +9,12 @@ from sqlalchemy import Row, bindparam, select
 
 from shared.db.event_tables import incoming_events, outgoing_events
 from shared.db.pagination import paginated
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 from shared.http.access import role
-from shared.http.dependencies import CurrentActor, CurrentReading, CurrentWork, id_path
+from shared.http.dependencies import CurrentActor, CurrentReader, CurrentTransaction, id_path
 from shared.http.paging import CurrentPager, Page
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.http.server.metrics import Metrics
 from shared.http.views import View
 from shared.kernel.actor import Actor, Role
@@ -85,7 +85,7 @@ def operations_router(service: str) -> APIRouter:
     """The operators' routes for ``service``, below ``/operations/{service}``."""
     router = APIRouter(
         prefix=f"/operations/{service}",
-        route_class=WorkRoute,
+        route_class=ServiceRoute,
         tags=["operations"],
         dependencies=[Depends(role(Role.OPERATOR))],
     )
@@ -97,42 +97,42 @@ def operations_router(service: str) -> APIRouter:
 
     @router.get("/incoming-events", summary="Incoming events by status")
     async def list_incoming_events(
-        reading: CurrentReading,
+        db: CurrentReader,
         pager: CurrentPager,
         status: Annotated[Literal["pending", "refused", "dead"], Query()] = "dead",
     ) -> Page[IncomingEventOut]:
         """Events that are not handled yet (`pending`), were refused by a rule, or failed too often (`dead`)."""
-        return await pager.page(reading, _INCOMING, _incoming, status=status)
+        return await pager.page(db, _INCOMING, _incoming, status=status)
 
     @router.post("/incoming-events/{event_id}/retry", summary="Retry a stuck event")
     async def retry_incoming_event(
-        event_id: EventId, work: CurrentWork, actor: CurrentActor
+        event_id: EventId, tx: CurrentTransaction, actor: CurrentActor
     ) -> IncomingEventOut:
         """A dead or refused event becomes `pending` again, and one that waits after a failure is due at once.
 
         Its number of attempts is reset.
         """
-        return await _settle(work, actor, event_id, "pending")
+        return await _settle(tx, actor, event_id, "pending")
 
     @router.post("/incoming-events/{event_id}/discarding", summary="Discard a stuck event")
     async def discard_incoming_event(
-        event_id: EventId, work: CurrentWork, actor: CurrentActor
+        event_id: EventId, tx: CurrentTransaction, actor: CurrentActor
     ) -> IncomingEventOut:
         """An event that is dead, refused, or waits after a failure is skipped. The later events of its aggregate are handled."""
-        return await _settle(work, actor, event_id, "discarded")
+        return await _settle(tx, actor, event_id, "discarded")
 
     @router.get("/outgoing-events", summary="Events that are not published yet")
     async def list_outgoing_events(
-        reading: CurrentReading, pager: CurrentPager
+        db: CurrentReader, pager: CurrentPager
     ) -> Page[OutgoingEventOut]:
         """Oldest first. `last_error` is the result of the last attempt to publish the event."""
-        return await pager.page(reading, _UNPUBLISHED, _outgoing)
+        return await pager.page(db, _UNPUBLISHED, _outgoing)
 
     return router
 
 
-async def _settle(work: Work, actor: Actor, event_id: str, status: str) -> IncomingEventOut:
-    row = await work.row(
+async def _settle(tx: Transaction, actor: Actor, event_id: str, status: str) -> IncomingEventOut:
+    row = await tx.row(
         """
         WITH settled AS (
             UPDATE incoming_events
@@ -155,7 +155,7 @@ async def _settle(work: Work, actor: Actor, event_id: str, status: str) -> Incom
     )
     if row is None:
         raise NotFound
-    work.wakes.add(Topic.INCOMING_EVENTS)
+    tx.wakes.add(Topic.INCOMING_EVENTS)
     log.warning("incoming_event_settled", event_id=event_id, status=status, by=str(actor.subject))
     return _incoming(row)
 

@@ -10,14 +10,14 @@ from fastapi import APIRouter, Depends, Query, Request, Response
 from shared.db import pending
 from shared.db.mandates import Represented
 from shared.db.rows import from_row
-from shared.db.transaction import Reading, Work
+from shared.db.transaction import Reader, Transaction
 from shared.http.access import Access, role
+from shared.http.approvals import PendingActOut, check_action, run_pending, shown_act
 from shared.http.declarations import declares
-from shared.http.dependencies import CurrentActor, CurrentReading, CurrentWork, id_path
+from shared.http.dependencies import CurrentActor, CurrentReader, CurrentTransaction, id_path
 from shared.http.etags import IfMatch, set_version
-from shared.http.kept_requests import PendingActOut, check_action, run_pending, shown_act
 from shared.http.paging import CurrentPager, Page
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.http.routes.agenda import Coming, agenda_router
 from shared.http.strict import Body, Prose
 from shared.http.views import sent
@@ -56,11 +56,11 @@ def agenda_with_acts(
 ) -> APIRouter:
     """An agenda that also has the acts that wait. Those who decide them and are not ``allowed`` see nothing else."""
 
-    async def with_acts(reading: Reading, actor: Actor, span: Span) -> list[Due]:
+    async def with_acts(db: Reader, actor: Actor, span: Span) -> list[Due]:
         is_allowed = not actor.roles or allowed.persons or actor.has(*allowed.roles)
-        found = [*await coming(reading, actor, span)] if is_allowed else []
+        found = [*await coming(db, actor, span)] if is_allowed else []
         if actor.roles and span.about is None:
-            found += await pending.pending_due(reading, actor, service, represented)
+            found += await pending.pending_due(db, actor, service, represented)
         return found
 
     deciders = {Role.SECRETARY, Role.REGISTRAR, Role.AUTHORITY}
@@ -73,13 +73,13 @@ def pending_router(service: str) -> APIRouter:
     router = APIRouter(
         prefix=f"/v1/{service}-pending-acts",
         tags=["Decide what needs two officers"],
-        route_class=WorkRoute,
+        route_class=ServiceRoute,
     )
 
     @router.get("", name=f"list_{service}_pending_acts", summary="List acts", dependencies=OFFICERS)
     async def list_acts(
         request: Request,
-        reading: CurrentReading,
+        db: CurrentReader,
         actor: CurrentActor,
         pager: CurrentPager,
         waiting: Annotated[bool, Query(description="Only those that nobody has decided.")] = False,
@@ -88,14 +88,14 @@ def pending_router(service: str) -> APIRouter:
         """What you have entered, or your roles can decide. Newest first."""
         statement = pending.WAITING if waiting else pending.SEEN
         found: Page[Any] = await pager.page(
-            reading,
+            db,
             statement,
             lambda row: (from_row(PendingAct, row), row.now),
             **pending.seen_by(actor, about),
         )
         represented = request.app.state.service.represented
-        own = await pending.members_of(reading, represented, actor, (a for a, _ in found.items))
-        orphaned = await pending.with_dismissed_author(reading, (a for a, _ in found.items))
+        own = await pending.members_of(db, represented, actor, (a for a, _ in found.items))
+        orphaned = await pending.with_dismissed_author(db, (a for a, _ in found.items))
         items = [
             shown_act(request, act, own, now, author_dismissed=act.id in orphaned)
             for act, now in found.items
@@ -106,17 +106,17 @@ def pending_router(service: str) -> APIRouter:
         "/{act_id}", name=f"read_{service}_pending_act", summary="Read an act", dependencies=READERS
     )
     async def read_act(
-        act_id: ActId, request: Request, response: Response, reading: CurrentReading
+        act_id: ActId, request: Request, response: Response, db: CurrentReader
     ) -> PendingActOut:
         """What it would change, and what was entered. Members read what an officer enters while nobody else can decide."""
         actor, represented = request.state.actor, request.app.state.service.represented
-        act, now = await pending.get_pending(reading, act_id, actor)
-        own = await pending.members_of(reading, represented, actor, [act])
-        is_orphaned = bool(await pending.with_dismissed_author(reading, [act]))
+        act, now = await pending.get_pending(db, act_id, actor)
+        own = await pending.members_of(db, represented, actor, [act])
+        is_orphaned = bool(await pending.with_dismissed_author(db, [act]))
         shown = shown_act(request, act, own, now, author_dismissed=is_orphaned)
-        kept = await pending.find_request(reading, act) if actor.roles else None
-        if kept and kept.body and media_type_in(kept.headers.get("content-type")) == JSON:
-            shown.entered = json.loads(kept.body)
+        stored = await pending.find_request(db, act) if actor.roles else None
+        if stored and stored.body and media_type_in(stored.headers.get("content-type")) == JSON:
+            shown.entered = json.loads(stored.body)
         set_version(response, act.version)
         return shown
 
@@ -132,40 +132,40 @@ def _add_decisions(router: APIRouter, service: str) -> None:
     )
     @declares(NotAllowedNow, ChangedSince, *DECIDING_ERRORS, runs_approved=True)
     async def agree(
-        act_id: ActId, request: Request, work: CurrentWork, expected: IfMatch
+        act_id: ActId, request: Request, tx: CurrentTransaction, expected: IfMatch
     ) -> PendingActOut | Response:
         """It takes effect at once, as it was entered. If it is no longer possible, you get the reason, and it goes on waiting."""
-        act, _ = await pending.get_pending(work, act_id, request.state.actor)
+        act, _ = await pending.get_pending(tx, act_id, request.state.actor)
         expected.check(act.version)
-        answer = await run_pending(request, work, act)
-        return answer if answer.status_code >= 400 else shown_act(request, act, set(), work.now)
+        answer = await run_pending(request, tx, act)
+        return answer if answer.status_code >= 400 else shown_act(request, act, set(), tx.now)
 
     @router.post(
         "/{act_id}/declining", name=f"decline_in_{service}", summary="Decline an act", **common
     )
     @declares(NotAllowedNow, *DECIDING_ERRORS)
     async def decline(
-        act_id: ActId, body: DeclineAct, request: Request, work: CurrentWork
+        act_id: ActId, body: DeclineAct, request: Request, tx: CurrentTransaction
     ) -> PendingActOut:
         """It never takes effect. It can be entered again."""
-        return await _end(request, work, act_id, PendingAction.DECLINING, body.reasons)
+        return await _end(request, tx, act_id, PendingAction.DECLINING, body.reasons)
 
     @router.post(
         "/{act_id}/retraction", name=f"retract_in_{service}", summary="Take an act back", **common
     )
     @declares(NotAllowedNow, NotYourAct)
-    async def retract(act_id: ActId, request: Request, work: CurrentWork) -> PendingActOut:
+    async def retract(act_id: ActId, request: Request, tx: CurrentTransaction) -> PendingActOut:
         """For the officer who entered it."""
-        return await _end(request, work, act_id, PendingAction.RETRACTION, None)
+        return await _end(request, tx, act_id, PendingAction.RETRACTION, None)
 
 
 async def _end(
-    request: Request, work: Work, act_id: str, action: PendingAction, reasons: str | None
+    request: Request, tx: Transaction, act_id: str, action: PendingAction, reasons: str | None
 ) -> PendingActOut:
-    act, _ = await pending.get_pending(work, act_id, request.state.actor)
-    await check_action(request, work, act, action)
-    act.settle(action, request.state.actor, work.now)
+    act, _ = await pending.get_pending(tx, act_id, request.state.actor)
+    await check_action(request, tx, act, action)
+    act.settle(action, request.state.actor, tx.now)
     act.reasons = reasons
-    await pending.save_pending(work, act)
-    await pending.tell_of(work, request.app.state.service.pending_event, act)
-    return shown_act(request, act, set(), work.now)
+    await pending.save_pending(tx, act)
+    await pending.tell_of(tx, request.app.state.service.pending_event, act)
+    return shown_act(request, act, set(), tx.now)

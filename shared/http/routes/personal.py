@@ -7,15 +7,15 @@ from typing import Annotated, Literal
 from fastapi import APIRouter, Depends
 from pydantic import Field
 
-from shared.db.transaction import Reading
+from shared.db.transaction import Reader
 from shared.http.access import SIGNED_IN
-from shared.http.desk import Desk
-from shared.http.route import WorkRoute
+from shared.http.context import RequestContext
+from shared.http.route import ServiceRoute
 from shared.http.views import MEMBER_ID, URL, View, shown
 from shared.kernel.actor import Subject
 from shared.kernel.personal import EXPLAINED, Finding, KeptBecause, PlaceKind
 
-Find = Callable[[Reading, Subject | None, str | None], Awaitable[Sequence[Finding]]]
+Find = Callable[[Reader, Subject | None, str | None], Awaitable[Sequence[Finding]]]
 """Finds what stands under an account or an e-mail address."""
 
 
@@ -79,7 +79,7 @@ class PersonalDataOut(View):
 def personal_router(service: str, find: Find) -> APIRouter:
     """The part of ``service`` in a person's file."""
     router = APIRouter(
-        prefix=f"/v1/{service}-personal-data", tags=["Personal data"], route_class=WorkRoute
+        prefix=f"/v1/{service}-personal-data", tags=["Personal data"], route_class=ServiceRoute
     )
 
     @router.get(
@@ -88,10 +88,12 @@ def personal_router(service: str, find: Find) -> APIRouter:
         summary="What is stored about you",
         dependencies=[Depends(SIGNED_IN)],
     )
-    async def read_own(desk: Annotated[Desk, Depends(Desk.of_request)]) -> PersonalDataOut:
+    async def read_own(
+        ctx: Annotated[RequestContext, Depends(RequestContext.of_request)],
+    ) -> PersonalDataOut:
         """All that stands under your account, and under your address if you sign in by e-mail. Free text is not searched."""
-        own = desk.own_subject
-        found = await find(desk.reading, own, desk.issuer.address_of(own))
-        return desk.once(PersonalDataOut(places=[PlaceOut.of(one, desk.url) for one in found]))
+        own = ctx.own_subject
+        found = await find(ctx.db, own, ctx.issuer.address_of(own))
+        return ctx.once(PersonalDataOut(places=[PlaceOut.of(one, ctx.url) for one in found]))
 
     return router

@@ -11,11 +11,11 @@ from sqlalchemy.exc import DBAPIError
 
 from shared.db.event_tables import poison_messages
 from shared.db.pagination import paginated
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.http.access import role
-from shared.http.dependencies import CurrentActor, CurrentReading, CurrentWork
+from shared.http.dependencies import CurrentActor, CurrentReader, CurrentTransaction
 from shared.http.paging import CurrentPager, Page
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.http.views import View
 from shared.kernel.actor import Role
 from shared.kernel.errors import NotFound
@@ -23,7 +23,7 @@ from shared.logs import get_logger
 
 log = get_logger(__name__)
 
-TakeIn = Callable[[Work, Sequence[bytes]], Awaitable[object]]
+TakeIn = Callable[[Transaction, Sequence[bytes]], Awaitable[object]]
 """Stores messages in the event inbox, or puts them aside."""
 
 MessageId = Annotated[str, Path(pattern="^[0-9a-f]{64}$", examples=["0" * 64])]
@@ -57,47 +57,47 @@ def poison_router(service: str, take_in: TakeIn) -> APIRouter:
     """The routes for messages that ``service`` has put aside."""
     router = APIRouter(
         prefix=f"/operations/{service}/poison-messages",
-        route_class=WorkRoute,
+        route_class=ServiceRoute,
         tags=["operations"],
         dependencies=[Depends(role(Role.OPERATOR))],
     )
 
     @router.get("", summary="Messages that were put aside")
     async def list_poison_messages(
-        reading: CurrentReading, pager: CurrentPager
+        db: CurrentReader, pager: CurrentPager
     ) -> Page[PoisonMessageOut]:
         """Messages that are not valid events, or that ended the processes that read them. Latest first."""
-        return await pager.page(reading, _LISTED, _put_aside)
+        return await pager.page(db, _LISTED, _put_aside)
 
     @router.post("/{message_id}/retry", summary="Retry a message that was put aside")
     async def retry_poison_message(
-        message_id: MessageId, work: CurrentWork, actor: CurrentActor
+        message_id: MessageId, tx: CurrentTransaction, actor: CurrentActor
     ) -> PoisonMessageOut:
         """The message is stored as an event. If that is not possible, it stays `put_aside`."""
-        row = await _taken_out(work, message_id)
+        row = await _taken_out(tx, message_id)
         try:
-            async with work.savepoint():
-                await take_in(work, [row.body])
+            async with tx.savepoint():
+                await take_in(tx, [row.body])
         except DBAPIError:  # PostgreSQL refuses its values
-            await work.add(poison_messages, row._asdict())
-        is_back = await work.row(_ONE, id=message_id) is not None
+            await tx.add(poison_messages, row._asdict())
+        is_back = await tx.row(_ONE, id=message_id) is not None
         log.warning("poison_message_retried", id=message_id, by=str(actor.subject))
         return _shown(row, "put_aside" if is_back else "retried")
 
     @router.post("/{message_id}/discarding", summary="Discard a message that was put aside")
     async def discard_poison_message(
-        message_id: MessageId, work: CurrentWork, actor: CurrentActor
+        message_id: MessageId, tx: CurrentTransaction, actor: CurrentActor
     ) -> PoisonMessageOut:
         """The message is deleted."""
-        row = await _taken_out(work, message_id)
+        row = await _taken_out(tx, message_id)
         log.warning("poison_message_discarded", id=message_id, by=str(actor.subject))
         return _shown(row, "discarded")
 
     return router
 
 
-async def _taken_out(work: Work, message_id: str) -> Row[Any]:
-    row: Row[Any] | None = await work.row(_TAKE_OUT, id=message_id)
+async def _taken_out(tx: Transaction, message_id: str) -> Row[Any]:
+    row: Row[Any] | None = await tx.row(_TAKE_OUT, id=message_id)
     if row is None:
         raise NotFound
     return row

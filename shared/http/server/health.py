@@ -9,7 +9,7 @@ from starlette.requests import Request
 from starlette.responses import JSONResponse, Response
 from starlette.routing import BaseRoute, Route
 
-from shared.db.transaction import Reading
+from shared.db.transaction import Reader
 from shared.http.server.metrics import process_exposition
 from shared.logs import get_logger
 
@@ -21,12 +21,12 @@ def newest_revision(migrations: Path) -> str:
     return max(file.name.partition("_")[0] for file in (migrations / "versions").glob("[0-9]*.py"))
 
 
-async def is_migrated(reading: Reading, migrations: Path) -> bool:
+async def is_migrated(db: Reader, migrations: Path) -> bool:
     """Whether the schema is that of the code or newer.
 
     Revisions only add to it, so processes of two releases can run during an upgrade.
     """
-    revision = await reading.value("SELECT version_num FROM alembic_version")
+    revision = await db.value("SELECT version_num FROM alembic_version")
     return revision is not None and revision >= newest_revision(migrations)
 
 
@@ -34,11 +34,11 @@ async def readiness(app: FastAPI) -> dict[str, str]:
     """The state of the database, the migrations and the background parts."""
     state = {"database": "ok", "migrations": "ok", "parts": "ok"}
     try:
-        async with app.state.database.read() as reading:
-            if not await is_migrated(reading, app.state.service.migrations):
+        async with app.state.database.read() as db:
+            if not await is_migrated(db, app.state.service.migrations):
                 state["migrations"] = "behind"
-    except Exception as fault:
-        log.warning("not_ready", fault=type(fault).__name__)
+    except Exception as error:
+        log.warning("not_ready", fault=type(error).__name__)
         state["database"] = state["migrations"] = "unavailable"
     if app.state.database.is_full:
         state["database"] = "full"

@@ -95,8 +95,8 @@ class Metrics:
 
     async def gauges(self) -> dict[str, float]:
         """The gauges by name, read from the database."""
-        async with self._database.read() as reading:
-            row = await reading.one("""
+        async with self._database.read() as db:
+            row = await db.one("""
                 SELECT
                   (SELECT count(*) FROM outgoing_events WHERE published_at IS NULL) AS outgoing_waiting,
                   (SELECT coalesce(extract(epoch FROM clock_timestamp() - min(recorded_at)), 0)
@@ -114,15 +114,15 @@ class Metrics:
             values = dict(row._mapping)
             values["clock_ahead_seconds"] = float(values["clock_ahead_seconds"]) - time.time()
             for name, (_, statement) in self._own.items():
-                values[name] = await reading.value(statement)
+                values[name] = await db.value(statement)
         return {name: float(value) for name, value in values.items()}
 
     async def exposition(self) -> bytes:
         """All metrics in the text format of Prometheus."""
         try:
             values = await self.gauges()
-        except Exception as fault:
-            log.warning("gauges_not_read", fault=type(fault).__name__)
+        except Exception as error:
+            log.warning("gauges_not_read", fault=type(error).__name__)
             values = {}
         values["database_up"] = bool(values)
         values["database_full"] = self._database.is_full

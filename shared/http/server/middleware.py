@@ -129,9 +129,9 @@ class RecordingMiddleware:
                     await self._app(scope, receive, sending)
             except ClientDisconnect:
                 record.status = CLIENT_GONE
-            except Exception as fault:
-                refusal = refusal_for(fault)
-                self._log_fault(scope["method"], record, fault, refusal)
+            except Exception as error:
+                refusal = refusal_for(error)
+                self._log_error(scope["method"], record, error, refusal)
                 if has_begun:
                     raise
                 await self._problem(scope, refusal)(scope, receive, sending)
@@ -150,15 +150,15 @@ class RecordingMiddleware:
     def _problem(self, scope: Scope, refusal: Refusal) -> ASGIApp:
         return problem(Request({**scope, "app": self._app_for_problems}), refusal)
 
-    def _log_fault(
-        self, method: str, record: AccessLogEntry, fault: Exception, refusal: Refusal
+    def _log_error(
+        self, method: str, record: AccessLogEntry, error: Exception, refusal: Refusal
     ) -> None:
         if record.unrecorded:
             return
         if isinstance(refusal, Unavailable):
-            log.warning("unavailable", route=record.route, fault=type(fault).__name__)
+            log.warning("unavailable", route=record.route, fault=type(error).__name__)
         else:
-            log.error("request_failed", route=record.route, method=method, exc_info=fault)
+            log.error("request_failed", route=record.route, method=method, exc_info=error)
 
     def _record(self, method: str, record: AccessLogEntry, seconds: float) -> None:
         if not record.is_noted:

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.architecture.source_code import FLOORS, ROOT
+from tests.architecture.source_code import ROOT, SOURCE_PACKAGES
 from tests.support.containers import Machine
 from tests.support.eventually import eventually
 from tests.support.tools import find_tool
@@ -67,8 +67,8 @@ def servers(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Servers]:
     """One PostgreSQL and three separate nodes of RabbitMQ, of which one is in use."""
     find_tool("haproxy")
     folder = tmp_path_factory.mktemp("cluster")
-    for floor in FLOORS:
-        shutil.copytree(ROOT / floor, folder / floor)
+    for package in SOURCE_PACKAGES:
+        shutil.copytree(ROOT / package, folder / package)
     shutil.copy(FOLDER / "docker-compose.yml", folder)
     url = URLS.splitlines(keepends=True)[0]
     others = [

@@ -36,10 +36,10 @@ async def write_all(write: Write, seconds: float) -> None:
             try:
                 await write(f"{number}-{began}")
                 break
-            except Exception as fault:  # the servers are taken away meanwhile
+            except Exception as error:  # the servers are taken away meanwhile
                 if time.monotonic() > ends + PATIENCE_SECONDS:
                     raise
-                print(type(fault).__name__, file=sys.stderr)
+                print(type(error).__name__, file=sys.stderr)
                 await asyncio.sleep(PAUSE_SECONDS)
         longest, number = max(longest, time.monotonic() - began), number + 1
         await asyncio.sleep(PAUSE_SECONDS)
@@ -62,8 +62,8 @@ async def main(what: str, seconds: float) -> None:
         await bind(broker)
 
     async def insert(key: str) -> None:
-        async with database.begin() as work:
-            await work.run(INSERT, key=key)
+        async with database.begin() as tx:
+            await tx.run(INSERT, key=key)
 
     async def publish(key: str) -> None:
         (result,) = await bus.publish([Message(key, TYPE, b"{}", mandatory=True)])

@@ -81,7 +81,7 @@ class Deployment:
         """Start the container of ``name`` again."""
         docker("start", self.containers()[name])
 
-    def story(self) -> Iterator[str]:
+    def scenario(self) -> Iterator[str]:
         """The output of the demonstration, line by line until it ends."""
         following = ["docker", "logs", "--follow", self.containers()["demo"]]
         with subprocess.Popen(following, stdout=subprocess.PIPE, text=True) as logs:
@@ -147,7 +147,7 @@ def see_health(
 def play_and_break(deployment: Deployment) -> None:
     """Follow the demonstration's output and kill containers as planned in ``BREAKS``."""
     left = list(BREAKS)
-    for line in deployment.story():
+    for line in deployment.scenario():
         tell(f"  {line}")
         if left and left[0].at in line:
             for name in left[0].killed:

@@ -140,9 +140,9 @@ async def change_a_house_rule(they: Visitor) -> None:
     """The secretary sets a term, and a registrar agrees (Art. 30)."""
     await they.become("secretary")
     await they.open("/interpretations")
-    said = {"provision_id": "Article 19", "text.zh": "三十五日。", "reasons.zh": "原期限过短。"}
+    text = {"provision_id": "Article 19", "text.zh": "三十五日。", "reasons.zh": "原期限过短。"}
     rule = {"rule_changes.0.key": "Answer to the inspection", "rule_changes.0.value.days": "35"}
-    await they.do("Issue an interpretation", {**said, **rule})
+    await they.do("Issue an interpretation", {**text, **rule})
     await they.sees("35 days")
     await agree_as(they, "registrar")
     await they.open("/convention")

@@ -53,8 +53,8 @@ def example(tmp_path_factory) -> Path:
 
 async def has_sent_all_events(world: World) -> bool:
     for service in world.apps:
-        async with world.database(service).read() as reading:
-            if await reading.value(UNSETTLED):
+        async with world.database(service).read() as db:
+            if await db.value(UNSETTLED):
                 return False
     return True
 

@@ -30,8 +30,8 @@ async def gongyue(*arguments: str | Path, code: Path = ROOT, env: Mapping[str, s
     process = await asyncio.create_subprocess_exec(
         *COMMAND, *arguments, cwd=code, env=env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
     )
-    said, _ = await process.communicate()
-    assert process.returncode == 0, said.decode()
+    text, _ = await process.communicate()
+    assert process.returncode == 0, text.decode()
 
 
 async def backup_of_release(folder: Path, members: int) -> tuple[Path, dict]:

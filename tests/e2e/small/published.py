@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from deploy.declared import services
-from tests.architecture.source_code import FLOORS, ROOT
+from tests.architecture.source_code import ROOT, SOURCE_PACKAGES
 from tests.support.releases import next_release
 
 LOCK, BUILD = "deploy/docker/requirements.lock", "deploy/small/build"
@@ -32,12 +32,12 @@ class Published:
         self._git("fetch", "--depth=1", *source, added[-1])
         self._git("reset", "--hard", added[-1])
         self.commits = {"first": added[-1]}
-        for floor in FLOORS:
-            shutil.rmtree(folder / floor)
-            shutil.copytree(ROOT / floor, folder / floor)
+        for package in SOURCE_PACKAGES:
+            shutil.rmtree(folder / package)
+            shutil.copytree(ROOT / package, folder / package)
         self._release("today", "90.0.0")
-        for floor in FLOORS:
-            shutil.rmtree(folder / floor)
+        for package in SOURCE_PACKAGES:
+            shutil.rmtree(folder / package)
         next_release(services(), folder)
         cli = folder / "deploy" / "cli.py"
         cli.write_text(NEVER_READY + cli.read_text())

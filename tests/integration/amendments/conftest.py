@@ -25,8 +25,8 @@ async def service(postgres: TestPostgres) -> Service:
 async def empty(service: Service) -> AsyncIterator[Office]:
     """The API of the amendments service without a convention. Tests call the timers and event handlers themselves."""
     async with running(service, MemoryBus(), parts={Part.API}) as app:
-        async with app.database.begin() as work:
-            now = work.now
+        async with app.database.begin() as tx:
+            now = tx.now
         yield Office(app, service, now)
 
 

@@ -15,7 +15,7 @@ from sqlalchemy import text
 from deploy.demo.caller import Caller, path_of
 from shared.contracts.base import RegisterChange
 from shared.contracts.membership import MemberAcceded, MemberEnded, RollCertified
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Role, Scope
 from shared.kernel.chain import roll_digest
 from shared.service import Service
@@ -56,10 +56,10 @@ class Office(RosterOffice):
         """Add members. Returns their ids."""
         return [await self.member(scope=scope) for _ in range(count)]
 
-    async def hear(self, work: Work, changes: Sequence[RegisterChange]) -> None:
+    async def hear(self, tx: Transaction, changes: Sequence[RegisterChange]) -> None:
         """Enter the changes, and count the supporters of proposals again."""
-        for reaction in self.service.reactions[MemberAcceded]:
-            await reaction.handle(work, changes)
+        for handle in self.service.handlers[MemberAcceded]:
+            await handle.handle(tx, changes)
 
     async def propose(self, caller: Caller | None = None, draft: Json | None = None) -> Json:
         """Submit a proposal as ``caller``, by default as the organ."""
@@ -133,15 +133,15 @@ class Office(RosterOffice):
 
     async def certify(self, proposal: Json, roll: RollCertified | None = None) -> None:
         """Deliver the event with the certified roll."""
-        async with self.database.begin() as work:
-            for reaction in self.service.reactions[RollCertified]:
-                await reaction.handle(work, [roll or self.roll(proposal)])
+        async with self.database.begin() as tx:
+            for handle in self.service.handlers[RollCertified]:
+                await handle.handle(tx, [roll or self.roll(proposal)])
 
     async def at(self, instant: str | datetime) -> None:
         """Set the procedure clock to an instant."""
         when = datetime.fromisoformat(instant) if isinstance(instant, str) else instant
-        async with self.database.begin() as work:
-            await work.run(
+        async with self.database.begin() as tx:
+            await tx.run(
                 text(
                     "INSERT INTO test_clock (advance) VALUES (:at - clock_timestamp())"
                     ' ON CONFLICT ("only") DO UPDATE SET advance = excluded.advance'
@@ -152,8 +152,8 @@ class Office(RosterOffice):
 
     async def announced(self, type: str) -> list[Json]:
         """The data of all published events of a type, in order."""
-        async with self.database.begin() as work:
-            rows = await work.rows(
+        async with self.database.begin() as tx:
+            rows = await tx.rows(
                 text("SELECT body FROM outgoing_events WHERE type = :type ORDER BY event_id"),
                 type=type,
             )

@@ -10,19 +10,19 @@ from tests.support.register import MadeUpRegister
 
 
 async def test_old_mandates_end_when_the_unit_is_a_member_again(
-    floor: Callable[[], Awaitable[Database]],
+    new_database: Callable[[], Awaitable[Database]],
 ) -> None:
     before, after = Subject("issuer", "before"), Subject("issuer", "after")
     represented = represented_members(after_exit="violation.after_exit_term")
-    async with (await floor()).begin() as work:
-        register = MadeUpRegister(work.now)
+    async with (await new_database()).begin() as tx:
+        register = MadeUpRegister(tx.now)
 
         async def acting(unit: str) -> list[Subject]:
-            await enter_changes(work, register.changes)
+            await enter_changes(tx, register.changes)
             return [
                 subject
                 for subject in (before, after)
-                if unit in await represented(work, subject, Scope.CASES, Former.LEFT, None)
+                if unit in await represented(tx, subject, Scope.CASES, Former.LEFT, None)
             ]
 
         unit = register.accede()

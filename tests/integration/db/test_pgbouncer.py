@@ -52,7 +52,7 @@ async def pooled(postgres, tmp_path):
         program = await asyncio.to_thread(find_tool, "pgbouncer")
     except ToolMissing as missing:
         pytest.skip(str(missing))
-    direct, port = make_url(await asyncio.to_thread(postgres.floor)), free_port()
+    direct, port = make_url(await asyncio.to_thread(postgres.new_database)), free_port()
     sockets = Path(direct.query["host"])
     (tmp_path / "users.txt").write_text(f'"{direct.username}" ""\n')
     file = tmp_path / "pgbouncer.ini"
@@ -72,8 +72,8 @@ async def test_time_limits_hold_also_on_a_reused_connection(pooled):
     servers = []
     for _ in range(2):
         database = Database(pooled, zone=ZONE)
-        async with database.begin() as work:
-            server, *settings = await work.row(SETTINGS)
+        async with database.begin() as tx:
+            server, *settings = await tx.row(SETTINGS)
         await database.close()
         assert settings == ["1min", "15s", "UTC", "30s"]
         servers.append(server)
@@ -93,8 +93,8 @@ async def test_commit_wakes_another_process(pooled):
     relay = relaying.wakeups.alarm(Topic.OUTGOING_EVENTS)
     async with asyncio.timeout(30):
         assert await relay.rest(nothing_due)  # when it begins to listen
-        async with answering.begin() as work:
-            work.wakes.add(Topic.OUTGOING_EVENTS)
+        async with answering.begin() as tx:
+            tx.wakes.add(Topic.OUTGOING_EVENTS)
         assert await relay.rest(nothing_due)
     for task in tasks:
         task.cancel()
@@ -105,12 +105,12 @@ async def test_commit_wakes_another_process(pooled):
 
 async def test_server_that_pgbouncer_cannot_reach_is_an_outage(pooled):
     database = Database(pooled, zone=ZONE)
-    async with database.begin() as work:
-        name = await work.value(text("SELECT current_database()"))
-        await work.run(text(f"ALTER DATABASE {name} CONNECTION LIMIT 0"))
+    async with database.begin() as tx:
+        name = await tx.value(text("SELECT current_database()"))
+        await tx.run(text(f"ALTER DATABASE {name} CONNECTION LIMIT 0"))
     with pytest.raises(DBAPIError):
-        async with database.read() as reading:
-            await reading.value(text("SELECT pg_terminate_backend(pg_backend_pid())"))
+        async with database.read() as db:
+            await db.value(text("SELECT pg_terminate_backend(pg_backend_pid())"))
     for outage in (TimeoutError, ConnectionError):  # PgBouncer lets the first one wait
         with pytest.raises(outage):
             async with database.read():

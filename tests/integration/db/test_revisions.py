@@ -98,9 +98,9 @@ def test_a_revision_only_adds_what_earlier_code_ignores(name: str, postgres: Tes
 
 @pytest.mark.parametrize("statement", [*HARMLESS, *HARMFUL])
 async def test_a_harmful_revision_is_detected(
-    statement: str, floor: Callable[[], Any], postgres: TestPostgres
+    statement: str, new_database: Callable[[], Any], postgres: TestPostgres
 ) -> None:
-    url = (await floor()).engine.url.render_as_string(hide_password=False)
+    url = (await new_database()).engine.url.render_as_string(hide_password=False)
     before = await schema_of(url)
     async with connected(url) as db:
         await db.execute(statement)

@@ -4,31 +4,31 @@ from collections.abc import Awaitable, Callable
 
 from shared.contracts.amendments import RulebookEntry, RulebookInForce, TermValue
 from shared.db.database import Database
-from shared.db.rulebooks import keep_rulebook, rulebook_in_force
+from shared.db.rulebooks import rulebook_in_force, save_rulebook_copy
 from shared.kernel.ids import new_id
 from shared.kernel.terms import Term
 
 
 async def test_stored_rulebook_gets_default_values_and_the_shortest_terms_of_a_later_release(
-    floor: Callable[[], Awaitable[Database]],
+    new_database: Callable[[], Awaitable[Database]],
 ) -> None:
-    database = await floor()
+    database = await new_database()
     known = RulebookEntry(
         key="violation.response_term",
         value=TermValue(months=0, days=3),
         article="22",
         given_by="house",
     )
-    async with database.begin() as work:
+    async with database.begin() as tx:
         rulebook = RulebookInForce(
             rulebook_id=new_id("rbk"),
             rulebook_version=2,
-            in_force_at=work.now,
+            in_force_at=tx.now,
             entries=[known],
             sectors=[],
         )
-        await keep_rulebook(work, rulebook)
-        stored = await rulebook_in_force(work)
+        await save_rulebook_copy(tx, rulebook)
+        stored = await rulebook_in_force(tx)
     assert stored.entries["violation.response_term"].value == Term(days=3)
     assert stored.term("violation.response_term") == Term(days=7)
     assert stored.term("violation.hearing_term") == Term(days=14)

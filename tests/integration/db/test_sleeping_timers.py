@@ -13,13 +13,13 @@ from deploy.clock import TestClock, Timed
 from services.cases.service import cases
 from shared import workers
 from shared.db.database import Database
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 from shared.timers import Timer, in_separate_transactions, run_timer
 from tests.support.eventually import eventually
-from tests.support.keeping import keeping
 from tests.support.postgres import ZONE, TestPostgres, read_value
 from tests.support.suite import SUITE
+from tests.support.supervised import supervised
 
 pytestmark = pytest.mark.slow
 
@@ -45,27 +45,27 @@ class Items:
         self.naps = 0
         self.timer = Timer("items", in_separate_transactions(self._due, self._do), self._next_due)
 
-    async def _due(self, work: Work) -> list[str]:
-        return [row.id for row in await work.rows(DUE)]
+    async def _due(self, tx: Transaction) -> list[str]:
+        return [row.id for row in await tx.rows(DUE)]
 
-    async def _do(self, work: Work, id: str) -> bool:
+    async def _do(self, tx: Transaction, id: str) -> bool:
         if self.failures:
             self.failures -= 1
             raise ZeroDivisionError
-        await work.run(DO, id=id)
+        await tx.run(DO, id=id)
         return True
 
-    async def _next_due(self, work: Work) -> datetime | None:
-        due_at: datetime | None = await work.value(NEXT)
+    async def _next_due(self, tx: Transaction) -> datetime | None:
+        due_at: datetime | None = await tx.value(NEXT)
         self.naps += 1
         return due_at
 
     async def save(self, after: timedelta) -> None:
         """Commit an item that is due ``after`` this time, as a request does. Wait until the timer sleeps."""
         naps = self.naps
-        async with self.answering.begin() as work:
-            await work.run(SAVE, id="one", after=after)
-            work.wakes.add(Topic.TIMERS)
+        async with self.answering.begin() as tx:
+            await tx.run(SAVE, id="one", after=after)
+            tx.wakes.add(Topic.TIMERS)
 
         async def is_asleep() -> bool:
             return self.naps > naps
@@ -79,12 +79,12 @@ class Items:
 
 
 @pytest.fixture
-async def items(floor: Callable[[], Awaitable[Database]]) -> AsyncIterator[Items]:
-    answering = await floor()
+async def items(new_database: Callable[[], Awaitable[Database]]) -> AsyncIterator[Items]:
+    answering = await new_database()
     await read_value(answering, CREATE)
     timing = Database(answering.engine.url.render_as_string(hide_password=False), zone=ZONE)
     items = Items(answering, timing)
-    async with keeping(
+    async with supervised(
         answering.wakeups.notify_other_processes,
         partial(timing.wakeups.listen, {Topic.TIMERS}),
         partial(run_timer, items.timer, timing),

@@ -14,23 +14,23 @@ from tests.support.postgres import TestPostgres, connected
 from tests.support.statements import sql_of
 
 SUPPLIED = {"now", "zone"}
-"""``Reading`` adds these values to each call."""
+"""``Reader`` adds these values to each call."""
 
 
-async def faults_of(texts: Iterable[SqlText], name: str, postgres: TestPostgres) -> dict[str, str]:
+async def errors_of(texts: Iterable[SqlText], name: str, postgres: TestPostgres) -> dict[str, str]:
     """What is wrong with ``texts`` in the migrated database of the service ``name``, by place."""
     migrations = declared(name).migrations
     url = await asyncio.to_thread(postgres.clone, name, lambda url: upgrade(url, migrations))
-    faults = {}
+    errors = {}
     async with connected(url) as db:
         for sql in texts:
             try:
                 await db.prepare(sql_of(sql.clause))
-            except asyncpg.PostgresError as fault:
-                faults[sql.place] = str(fault)
+            except asyncpg.PostgresError as error:
+                errors[sql.place] = str(error)
             if missing := values_missing(sql):
-                faults[sql.place] = f"the call passes no {', '.join(missing)}"
-    return faults
+                errors[sql.place] = f"the call passes no {', '.join(missing)}"
+    return errors
 
 
 def values_missing(sql: SqlText) -> list[str]:
@@ -42,14 +42,14 @@ def values_missing(sql: SqlText) -> list[str]:
 async def test_each_text_of_a_service_fits_its_database(name: str, postgres: TestPostgres) -> None:
     texts = list(texts_in(f"services/{name}"))
     assert len(texts) > 10
-    assert await faults_of(texts, name, postgres) == {}
+    assert await errors_of(texts, name, postgres) == {}
 
 
 async def test_each_shared_text_fits_the_database_of_a_service(postgres: TestPostgres) -> None:
     """Not every service has every shared table: membership keeps no roster."""
     texts = list(texts_in("shared"))
     assert len(texts) > 10
-    first, *others = [await faults_of(texts, name, postgres) for name in SERVICES]
+    first, *others = [await errors_of(texts, name, postgres) for name in SERVICES]
     assert {place: first[place] for place in set(first).intersection(*others)} == {}
 
 
@@ -62,4 +62,4 @@ async def test_a_wrong_text_is_detected(postgres: TestPostgres) -> None:
         "value": "SELECT status FROM matters WHERE id = :matter_id",
     }
     texts = [SqlText(place, text(sql), frozenset({"id"})) for place, sql in written.items()]
-    assert set(await faults_of(texts, "cases", postgres)) == set(written) - {"right"}
+    assert set(await errors_of(texts, "cases", postgres)) == set(written) - {"right"}

@@ -35,7 +35,7 @@ from shared.db.database import Database
 from shared.db.sql_time import NOW, TODAY
 from shared.kernel.actor import Scope, Subject
 
-Floor = Callable[[], Awaitable[Database]]
+NewDatabase = Callable[[], Awaitable[Database]]
 
 VALUES: dict[str, tuple[Any, Any]] = {
     "array": (ARRAY(String(40)), ["a", "", "字"]),
@@ -58,7 +58,7 @@ VALUES: dict[str, tuple[Any, Any]] = {
 
 
 @pytest.mark.parametrize("name", VALUES)
-async def test_saved_value_is_read_back_unchanged(floor: Floor, name: str) -> None:
+async def test_saved_value_is_read_back_unchanged(new_database: NewDatabase, name: str) -> None:
     kind, value = VALUES[name]
     table = Table(
         "samples",
@@ -66,25 +66,25 @@ async def test_saved_value_is_read_back_unchanged(floor: Floor, name: str) -> No
         Column("key", Integer, primary_key=True),
         Column("value", kind),
     )
-    database = await floor()
+    database = await new_database()
     async with database.engine.begin() as db:
         await db.run_sync(table.metadata.create_all)
-    async with database.begin() as work:
-        await work.save(table, {"key": 1, "value": None})
-        await work.save(table, {"key": 1, "value": value})
-        await work.save(table, {"key": 2, "value": None})
+    async with database.begin() as tx:
+        await tx.save(table, {"key": 1, "value": None})
+        await tx.save(table, {"key": 1, "value": value})
+        await tx.save(table, {"key": 2, "value": None})
     statement = select(table).order_by(table.c.key)
-    async with database.read() as reading:
-        rows = await reading.rows(statement)
+    async with database.read() as reader:
+        rows = await reader.rows(statement)
         assert [row.value for row in rows] == [value, None]
         assert type(rows[0].value) is type(value)
         assert dict(rows[0]._mapping) == {"key": 1, "value": value}
         if name != "json":  # PostgreSQL cannot compare values of type json
             found = select(table.c.key).where(table.c.value == bindparam("value"))
-            assert await reading.value(found, value=value) == 1
+            assert await reader.value(found, value=value) == 1
 
 
-async def test_statement_can_have_constants_and_parameters(floor: Floor) -> None:
+async def test_statement_can_have_constants_and_parameters(new_database: NewDatabase) -> None:
     numbers = select(func.generate_series(1, 9).label("n")).subquery()
     statement = (
         select(numbers.c.n)
@@ -92,42 +92,46 @@ async def test_statement_can_have_constants_and_parameters(floor: Floor) -> None
         .order_by(numbers.c.n)
         .limit(bindparam("limit"))
     )
-    async with (await floor()).read() as reading:
+    async with (await new_database()).read() as db:
         for above, expected in ((1, [2, 3]), (3, [5, 7]), (5, [7])):
-            rows = await reading.rows(statement, above=above, limit=2)
+            rows = await db.rows(statement, above=above, limit=2)
             assert [row.n for row in rows] == expected
 
 
-async def test_missing_parameter_is_an_error(floor: Floor) -> None:
-    async with (await floor()).read() as reading:
+async def test_missing_parameter_is_an_error(new_database: NewDatabase) -> None:
+    async with (await new_database()).read() as db:
         with pytest.raises(StatementError, match="'id'"):
-            await reading.value(text("SELECT CAST(:id AS text)"))
+            await db.value(text("SELECT CAST(:id AS text)"))
 
 
-async def test_now_is_the_time_of_the_work_or_else_procedure_time(floor: Floor) -> None:
-    database = await floor()
+async def test_now_is_the_time_of_the_work_or_else_procedure_time(
+    new_database: NewDatabase,
+) -> None:
+    database = await new_database()
     now = select(NOW.label("now"), TODAY.label("today"))
-    async with database.begin() as work:
-        assert await work.row(now) == (work.now, work.today)
-        work.now = datetime(2030, 1, 1, 17, tzinfo=UTC)
-        assert await work.row(now) == (work.now, date(2030, 1, 2))
-        await work.run(text("INSERT INTO test_clock (advance) VALUES ('1000 days')"))
-    async with database.begin() as work, database.read() as reading:
-        row = await reading.row(now)
+    async with database.begin() as tx:
+        assert await tx.row(now) == (tx.now, tx.today)
+        tx.now = datetime(2030, 1, 1, 17, tzinfo=UTC)
+        assert await tx.row(now) == (tx.now, date(2030, 1, 2))
+        await tx.run(text("INSERT INTO test_clock (advance) VALUES ('1000 days')"))
+    async with database.begin() as tx, database.read() as db:
+        row = await db.row(now)
         assert row is not None
-        assert timedelta() <= row.now - work.now < timedelta(minutes=1)
+        assert timedelta() <= row.now - tx.now < timedelta(minutes=1)
 
 
-async def test_duplicate_key_raises_integrity_error_without_the_values(floor: Floor) -> None:
+async def test_duplicate_key_raises_integrity_error_without_the_values(
+    new_database: NewDatabase,
+) -> None:
     """PostgreSQL adds the values of a row to some errors, and errors are logged."""
-    database = await floor()
+    database = await new_database()
     table = Table("people", new_metadata(), Column("name", Text, primary_key=True))
-    async with database.begin() as work:
-        await work.run(text("CREATE TABLE people (name text PRIMARY KEY)"))
-        await work.add(table, {"name": "张磊"})
+    async with database.begin() as tx:
+        await tx.run(text("CREATE TABLE people (name text PRIMARY KEY)"))
+        await tx.add(table, {"name": "张磊"})
     with pytest.raises(IntegrityError) as raised:
-        async with database.begin() as work:
-            await work.add(table, {"name": "张磊"})
+        async with database.begin() as tx:
+            await tx.add(table, {"name": "张磊"})
     logged = "".join(format_exception(raised.value))
     assert "UniqueViolationError" in logged
     assert "张磊" not in logged.replace('{"name": "张磊"}', "")  # the line of this test

@@ -13,7 +13,7 @@ from shared.db.event_tables import announcement_counts
 from shared.http.problems import Unavailable, refusal_for
 from shared.kernel.errors import NotFound
 
-Floor = Callable[[], Awaitable[Database]]
+NewDatabase = Callable[[], Awaitable[Database]]
 
 COUNTS = select(announcement_counts.c.aggregate_id).order_by(announcement_counts.c.aggregate_id)
 LOCK = (
@@ -29,38 +29,38 @@ END_OTHERS = text(
 )
 
 
-async def test_transaction_is_rolled_back_if_the_block_raises(floor: Floor) -> None:
-    database = await floor()
+async def test_transaction_is_rolled_back_if_the_block_raises(new_database: NewDatabase) -> None:
+    database = await new_database()
     with pytest.raises(NotFound):
-        async with database.begin() as work:
-            await work.add(announcement_counts, {"aggregate_id": "one", "last": 1})
-            assert len(await work.rows(COUNTS)) == 1
+        async with database.begin() as tx:
+            await tx.add(announcement_counts, {"aggregate_id": "one", "last": 1})
+            assert len(await tx.rows(COUNTS)) == 1
             raise NotFound
-    async with database.read() as reading:
-        assert await reading.rows(COUNTS) == []
+    async with database.read() as db:
+        assert await db.rows(COUNTS) == []
 
 
-async def test_savepoint_undoes_only_its_own_changes(floor: Floor) -> None:
-    database = await floor()
-    async with database.begin() as work:
-        await work.add(announcement_counts, {"aggregate_id": "before", "last": 1})
+async def test_savepoint_undoes_only_its_own_changes(new_database: NewDatabase) -> None:
+    database = await new_database()
+    async with database.begin() as tx:
+        await tx.add(announcement_counts, {"aggregate_id": "before", "last": 1})
         with pytest.raises(DBAPIError):
-            async with work.savepoint():
-                await work.add(announcement_counts, {"aggregate_id": "within", "last": 1})
-                await work.value(text("SELECT 1 / 0"))
-        async with work.savepoint():
-            await work.add(announcement_counts, {"aggregate_id": "after", "last": 1})
-    async with database.read() as reading:
-        assert [row.aggregate_id for row in await reading.rows(COUNTS)] == ["after", "before"]
+            async with tx.savepoint():
+                await tx.add(announcement_counts, {"aggregate_id": "within", "last": 1})
+                await tx.value(text("SELECT 1 / 0"))
+        async with tx.savepoint():
+            await tx.add(announcement_counts, {"aggregate_id": "after", "last": 1})
+    async with database.read() as db:
+        assert [row.aggregate_id for row in await db.rows(COUNTS)] == ["after", "before"]
 
 
-async def test_row_lock_is_held_until_the_commit(floor: Floor) -> None:
-    database = await floor()
-    async with database.begin() as work:
-        await work.save(announcement_counts, {"aggregate_id": "one", "last": 1})
+async def test_row_lock_is_held_until_the_commit(new_database: NewDatabase) -> None:
+    database = await new_database()
+    async with database.begin() as tx:
+        await tx.save(announcement_counts, {"aggregate_id": "one", "last": 1})
     async with database.begin() as other:
-        async with database.begin() as work:
-            assert await work.row(LOCK, id="one")
+        async with database.begin() as tx:
+            assert await tx.row(LOCK, id="one")
             with pytest.raises(DBAPIError) as refused:
                 async with other.savepoint():
                     await other.row(LOCK, id="one")
@@ -69,15 +69,17 @@ async def test_row_lock_is_held_until_the_commit(floor: Floor) -> None:
 
 
 @pytest.mark.parametrize("kind", ["read", "begin"])
-async def test_cancelled_task_releases_its_lock_and_its_connection(floor: Floor, kind: str) -> None:
-    database = await floor()
-    async with database.begin() as work:
-        await work.save(announcement_counts, {"aggregate_id": "one", "last": 1})
+async def test_cancelled_task_releases_its_lock_and_its_connection(
+    new_database: NewDatabase, kind: str
+) -> None:
+    database = await new_database()
+    async with database.begin() as tx:
+        await tx.save(announcement_counts, {"aggregate_id": "one", "last": 1})
 
     async def sleep() -> None:
-        async with getattr(database, kind)() as reading:
-            await reading.row(LOCK, id="one")
-            await reading.value(SLEEP)
+        async with getattr(database, kind)() as db:
+            await db.row(LOCK, id="one")
+            await db.value(SLEEP)
 
     sleeping = asyncio.create_task(sleep())
     async with database.read() as watching:
@@ -87,48 +89,50 @@ async def test_cancelled_task_releases_its_lock_and_its_connection(floor: Floor,
     with pytest.raises(asyncio.CancelledError):
         await sleeping
     assert database.engine.pool.checkedout() == 0  # type: ignore[attr-defined]
-    async with database.begin() as work, database.begin() as other:
-        assert await work.row(LOCK, id="one")
+    async with database.begin() as tx, database.begin() as other:
+        assert await tx.row(LOCK, id="one")
         assert other.now
 
 
-async def test_connection_with_an_open_transaction_is_not_reused(floor: Floor) -> None:
-    database = await floor()
+async def test_connection_with_an_open_transaction_is_not_reused(new_database: NewDatabase) -> None:
+    database = await new_database()
     connection = await database.engine.raw_connection()
     driver: Any = connection.driver_connection
     await driver.execute("BEGIN")
     connection.close()
-    async with database.read() as reading:
-        assert await reading.value(text("SELECT pg_backend_pid()")) != driver.get_server_pid()
+    async with database.read() as db:
+        assert await db.value(text("SELECT pg_backend_pid()")) != driver.get_server_pid()
 
 
 @pytest.mark.parametrize("kind", ["read", "begin"])
-async def test_broken_connection_is_reported_as_unavailable(floor: Floor, kind: str) -> None:
-    database = await floor()
+async def test_broken_connection_is_reported_as_unavailable(
+    new_database: NewDatabase, kind: str
+) -> None:
+    database = await new_database()
     with pytest.raises(DBAPIError) as broken:
-        async with getattr(database, kind)() as reading:
+        async with getattr(database, kind)() as db:
             async with database.read() as other:
                 assert await other.value(END_OTHERS) == 1
-            await reading.value(text("SELECT 1"))
+            await db.value(text("SELECT 1"))
     assert isinstance(refusal_for(broken.value), Unavailable)
-    async with database.begin() as work:
-        assert work.now
+    async with database.begin() as tx:
+        assert tx.now
 
 
-async def test_failure_to_connect_is_reported_as_unavailable(floor: Floor) -> None:
-    database = await floor()
-    async with database.begin() as work:
-        name = await work.value(text("SELECT current_database()"))
-        await work.run(text(f"ALTER DATABASE {name} CONNECTION LIMIT 0"))
+async def test_failure_to_connect_is_reported_as_unavailable(new_database: NewDatabase) -> None:
+    database = await new_database()
+    async with database.begin() as tx:
+        name = await tx.value(text("SELECT current_database()"))
+        await tx.run(text(f"ALTER DATABASE {name} CONNECTION LIMIT 0"))
     with pytest.raises(Exception) as full:  # noqa: PT011 - the type depends on the driver
         async with database.read(), database.read():
             pass
     assert isinstance(refusal_for(full.value), Unavailable)
 
 
-async def test_close_also_closes_connections_in_use(floor: Floor) -> None:
+async def test_close_also_closes_connections_in_use(new_database: NewDatabase) -> None:
     """Else a request that runs when the service stops would leave its connection open."""
-    database = await floor()
+    database = await new_database()
     connection = await database.engine.raw_connection()
     await database.close()
     assert connection.driver_connection is not None
@@ -136,15 +140,17 @@ async def test_close_also_closes_connections_in_use(floor: Floor) -> None:
     connection.invalidate()
 
 
-async def test_start_over_undoes_changes_and_the_rest_is_still_a_transaction(floor: Floor) -> None:
-    database = await floor()
+async def test_start_over_undoes_changes_and_the_rest_is_still_a_transaction(
+    new_database: NewDatabase,
+) -> None:
+    database = await new_database()
     async with database.read():  # the connection returns to the pool after autocommit
         pass
-    async with database.begin() as work:
-        await work.add(announcement_counts, {"aggregate_id": "undone", "last": 1})
-        await work.start_over()
-        await work.add(announcement_counts, {"aggregate_id": "stored", "last": 1})
-        async with database.read() as reading:
-            assert await reading.rows(COUNTS) == []
-    async with database.read() as reading:
-        assert await reading.rows(COUNTS) == [("stored",)]
+    async with database.begin() as tx:
+        await tx.add(announcement_counts, {"aggregate_id": "undone", "last": 1})
+        await tx.start_over()
+        await tx.add(announcement_counts, {"aggregate_id": "stored", "last": 1})
+        async with database.read() as db:
+            assert await db.rows(COUNTS) == []
+    async with database.read() as db:
+        assert await db.rows(COUNTS) == [("stored",)]

@@ -19,7 +19,7 @@ from services.notifications.sealing import Keyring
 from services.notifications.settings import NotificationsSettings
 from shared.contracts.base import Event, envelope
 from shared.db.database import Database
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from shared.messaging.handler import each
@@ -81,7 +81,9 @@ async def test_another_installation_on_the_same_server_does_not_count_as_running
     deployment: Mailbox, postgres: TestPostgres
 ) -> None:
     other = Database(
-        await asyncio.to_thread(postgres.floor), zone=ZONE, application=application_of("membership")
+        await asyncio.to_thread(postgres.new_database),
+        zone=ZONE,
+        application=application_of("membership"),
     )
     async with other.begin():
         result = await check()
@@ -98,10 +100,10 @@ async def test_parts_that_should_have_acted_long_ago_are_named_while_their_servi
         await registrar.post(
             "/v1/imports", expect=202, content=invented_member_list(2), headers=csv
         )
-        async with membership.database.begin() as work:
-            await work.announce(an_event())
+        async with membership.database.begin() as tx:
+            await tx.publish(an_event())
             for table, column in (("imports", "created_at"), ("outgoing_events", "recorded_at")):
-                await work.run(text(f"UPDATE {table} SET {column} = {column} - interval '1 hour'"))
+                await tx.run(text(f"UPDATE {table} SET {column} = {column} - interval '1 hour'"))
         found = (await check()).output
         assert "✗ background parts: relay of membership, timer run_imports of member" in found
         assert "✗ broker: nobody takes the events for membership." in found
@@ -115,13 +117,13 @@ async def test_parts_that_should_have_acted_long_ago_are_named_while_their_servi
 async def test_a_refused_event_is_named(deployment: Mailbox) -> None:
     service = services()[0]
     async with running(service, MemoryBus(), parts={Part.API}) as membership:
-        async with membership.database.begin() as work:
-            event = envelope(an_event(), id=new_id("evt"), sequence=1, time=work.now)
+        async with membership.database.begin() as tx:
+            event = envelope(an_event(), id=new_id("evt"), sequence=1, time=tx.now)
         await hear(membership.database, {type(an_event()): [each(refuse)]}, [event])
         assert "✗ events: 1 refused in membership." in (await check()).output
 
 
-async def refuse(_work: Work, _event: Event) -> None:
+async def refuse(_tx: Transaction, _event: Event) -> None:
     raise AlreadyMember
 
 
@@ -161,7 +163,7 @@ async def test_everything_that_is_wrong_is_named_at_once(
 
 
 @pytest.mark.parametrize(
-    ("keys", "said"),
+    ("keys", "text"),
     [
         (OLD, "✓ webhook keys: the first is enough"),
         (f"{NEW},{OLD}", "✓ webhook keys: 1 webhook secrets still need a former key"),
@@ -170,11 +172,11 @@ async def test_everything_that_is_wrong_is_named_at_once(
 )
 @pytest.mark.usefixtures("deployment")
 async def test_it_says_whether_a_former_key_is_still_needed(
-    monkeypatch: pytest.MonkeyPatch, keys: str, said: str
+    monkeypatch: pytest.MonkeyPatch, keys: str, text: str
 ) -> None:
     monkeypatch.setenv("NOTIFICATIONS_WEBHOOK_KEYS", keys)
     url = NotificationsSettings().database_url.get_secret_value()
     database = Database(url, zone=ZONE)
     await many_endpoints(database, Keyring.parse(OLD), {"mem_1": "https://hooks.unit.example/"})
     await database.close()
-    assert said in (await check()).output
+    assert text in (await check()).output

@@ -11,7 +11,7 @@ from shared.db.database import Database
 from shared.messaging import rabbit as rabbit_module
 from shared.messaging.rabbit import RabbitBus
 from shared.messaging.relay import Relay
-from shared.workers import Keeper
+from shared.workers import Supervisor
 from tests.support.broker import RabbitNode
 from tests.support.events import an_event
 from tests.support.eventually import eventually
@@ -24,12 +24,12 @@ PUBLISHED = text("SELECT published_at IS NOT NULL FROM outgoing_events")
 
 
 async def test_relay_counts_failures_until_the_broker_takes_events_again(
-    floor: Callable[[], Awaitable[Database]],
+    new_database: Callable[[], Awaitable[Database]],
     breakable_rabbit: RabbitNode,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(rabbit_module, "BATCH_SECONDS", 0.5)
-    database, failures = await floor(), Counter[str]()
+    database, failures = await new_database(), Counter[str]()
 
     async def limit_memory(share: str) -> None:
         command = ("rabbitmqctl", "set_vm_memory_high_watermark", share)
@@ -41,13 +41,13 @@ async def test_relay_counts_failures_until_the_broker_takes_events_again(
     await fresh_topology(breakable_rabbit.url, ["cases"])
     await limit_memory("0.00001")
     bus = RabbitBus(breakable_rabbit.url)
-    keeper = Keeper(lambda part, count: failures.update({part: count}))
-    keeper.start("relay", Relay(database, bus, has_consumer=lambda _type: False).run)
-    async with database.begin() as work:
-        await work.announce(an_event())
+    supervisor = Supervisor(lambda part, count: failures.update({part: count}))
+    supervisor.start("relay", Relay(database, bus, has_consumer=lambda _type: False).run)
+    async with database.begin() as tx:
+        await tx.publish(an_event())
     await eventually(has_failed)
     assert not await read_value(database, PUBLISHED)
     await limit_memory("0.4")
     await eventually(lambda: read_value(database, PUBLISHED))
-    await keeper.close()
+    await supervisor.close()
     await bus.close()

@@ -15,15 +15,15 @@ from tests.support.broker import RabbitNode
 from tests.support.business import EFFECTS, effects
 from tests.support.events import a_numbered_event
 from tests.support.eventually import eventually
-from tests.support.keeping import keeping
 from tests.support.processes import kept
+from tests.support.supervised import supervised
 from tests.support.topology import fresh_topology
 
 pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 
 MESSAGES, BATCH, KILLS = 4_000, 100, 2
 GOOD = 499
-Floor = Callable[[], Awaitable[Database]]
+NewDatabase = Callable[[], Awaitable[Database]]
 
 
 class Reader(Consumer):
@@ -61,24 +61,24 @@ async def test_confirmed_messages_survive_crashes_of_the_broker(
     reading = Reader()
     consumed = reading.bodies
     bus = RabbitBus(breakable_rabbit.url)
-    async with keeping(partial(bus.consume, "notifications", ["a.thing.#"], reading)):
+    async with supervised(partial(bus.consume, "notifications", ["a.thing.#"], reading)):
         await eventually(lambda: _holds(consumed, confirmed), within=60)
     assert len(confirmed) == MESSAGES
     assert confirmed <= consumed
 
 
 async def test_message_that_crashes_its_consumer_does_not_block_others(
-    floor: Floor, breakable_rabbit: RabbitNode
+    new_database: NewDatabase, breakable_rabbit: RabbitNode
 ) -> None:
     """One poison message is among 499 good ones. The consumer crashes each time it gets the poison message."""
-    listener = await floor()
-    async with listener.begin() as work:
-        await work.run(text(EFFECTS))
+    listener = await new_database()
+    async with listener.begin() as tx:
+        await tx.run(text(EFFECTS))
     await fresh_topology(breakable_rabbit.url, ["notifications"], delivery_limit=3)
     await _bind_by_consuming_once(breakable_rabbit, "membership.bulletin.#")
-    publisher = await floor()
-    async with publisher.begin() as work:
-        envelopes = await work.announce(
+    publisher = await new_database()
+    async with publisher.begin() as tx:
+        envelopes = await tx.publish(
             *(a_numbered_event(f"thing-{n}", 1) for n in range(GOOD)),
         )
     bus = RabbitBus(breakable_rabbit.url)
@@ -129,7 +129,7 @@ async def _bind_by_consuming_once(node: RabbitNode, key: str = "a.thing.#") -> N
         await bus.publish([Message("probe", "probe", b"probe", to="notifications")])
         return bool(reader.bodies)
 
-    async with keeping(partial(bus.consume, "notifications", [key], reader)):
+    async with supervised(partial(bus.consume, "notifications", [key], reader)):
         await eventually(bound)
     await bus.close()
 
@@ -143,8 +143,8 @@ async def _effects(listener: Database, count: int) -> bool:
 
 
 async def _set_aside(listener: Database) -> bool:
-    async with listener.begin() as work:
-        return bool(await work.value(text("SELECT count(*) FROM poison_messages")))
+    async with listener.begin() as tx:
+        return bool(await tx.value(text("SELECT count(*) FROM poison_messages")))
 
 
 async def _depth(node: RabbitNode, queue: str) -> int:

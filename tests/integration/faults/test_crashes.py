@@ -17,7 +17,7 @@ from tests.support.topology import fresh_topology
 pytestmark = pytest.mark.slow
 
 TRANSACTIONS, AGGREGATES = 1_000, 100
-Floor = Callable[[], Awaitable[Database]]
+NewDatabase = Callable[[], Awaitable[Database]]
 
 
 async def _all_arrived(listener: Database, committed: set[Effect]) -> bool:
@@ -29,7 +29,7 @@ async def _url(database: Database) -> str:
 
 
 async def _run(
-    floor: Floor,
+    new_database: NewDatabase,
     node: RabbitNode,
     *,
     relays: int,
@@ -39,7 +39,7 @@ async def _run(
     transactions: int = TRANSACTIONS,
 ) -> tuple[Verdict, int]:
     """Commit transactions while the broker is killed. Returns the verdict and the number of process restarts."""
-    publisher, listener = await floor(), await floor()
+    publisher, listener = await new_database(), await new_database()
     await prepare(publisher, listener, aggregates=AGGREGATES)
     await fresh_topology(node.url, ["notifications"])
     where = [
@@ -63,8 +63,8 @@ async def _run(
 
 
 async def _all_published(publisher: Database) -> bool:
-    async with publisher.begin() as work:
-        waiting = await work.value(
+    async with publisher.begin() as tx:
+        waiting = await tx.value(
             text("SELECT count(*) FROM outgoing_events WHERE published_at IS NULL")
         )
     return not waiting
@@ -74,10 +74,10 @@ async def _all_published(publisher: Database) -> bool:
 @pytest.mark.rabbit
 @pytest.mark.parametrize("relays", [1, 4])
 async def test_events_over_rabbitmq_have_one_effect_although_the_broker_is_killed(
-    floor: Floor, breakable_rabbit: RabbitNode, relays: int
+    new_database: NewDatabase, breakable_rabbit: RabbitNode, relays: int
 ) -> None:
     """Relays also crash after the broker's confirm, so that they publish some events twice."""
-    verdict, crashes = await _run(floor, breakable_rabbit, relays=relays)
+    verdict, crashes = await _run(new_database, breakable_rabbit, relays=relays)
     assert crashes > 0, "no relay crashed, so the test proves nothing"
     assert verdict.is_sound, verdict
 
@@ -85,10 +85,10 @@ async def test_events_over_rabbitmq_have_one_effect_although_the_broker_is_kille
 @pytest.mark.soak
 @pytest.mark.rabbit
 async def test_long_run_over_rabbitmq_with_five_crashes_of_the_broker(
-    floor: Floor, breakable_rabbit: RabbitNode
+    new_database: NewDatabase, breakable_rabbit: RabbitNode
 ) -> None:
     verdict, crashes = await _run(
-        floor, breakable_rabbit, relays=3, kills=5, transactions=10_000, crash=0.02
+        new_database, breakable_rabbit, relays=3, kills=5, transactions=10_000, crash=0.02
     )
     assert crashes > 0
     assert verdict.is_sound, verdict
@@ -97,10 +97,12 @@ async def test_long_run_over_rabbitmq_with_five_crashes_of_the_broker(
 @pytest.mark.soak
 @pytest.mark.rabbit
 async def test_checker_detects_missing_deduplication(
-    floor: Floor, breakable_rabbit: RabbitNode
+    new_database: NewDatabase, breakable_rabbit: RabbitNode
 ) -> None:
     """Negative control: consumers apply events on arrival, and relays crash after the confirm."""
-    verdict, crashes = await _run(floor, breakable_rabbit, relays=2, broken="dedupe", kills=0)
+    verdict, crashes = await _run(
+        new_database, breakable_rabbit, relays=2, broken="dedupe", kills=0
+    )
     assert crashes > 0, "no relay crashed, so the control proves nothing"
     assert verdict.doubled
     assert not verdict.lost
@@ -108,18 +110,22 @@ async def test_checker_detects_missing_deduplication(
 
 @pytest.mark.soak
 @pytest.mark.rabbit
-async def test_checker_detects_missing_order(floor: Floor, breakable_rabbit: RabbitNode) -> None:
+async def test_checker_detects_missing_order(
+    new_database: NewDatabase, breakable_rabbit: RabbitNode
+) -> None:
     """Negative control: relays publish any unpublished row, and consumers apply events on arrival."""
-    verdict, _ = await _run(floor, breakable_rabbit, relays=4, broken="order", kills=0, crash=0)
+    verdict, _ = await _run(
+        new_database, breakable_rabbit, relays=4, broken="order", kills=0, crash=0
+    )
     assert verdict.out_of_order
     assert not verdict.lost
 
 
 @pytest.mark.parametrize("relays", [4, pytest.param(1, marks=pytest.mark.soak)])
 async def test_events_on_the_in_memory_bus_have_one_effect_although_the_process_is_killed(
-    floor: Floor, relays: int
+    new_database: NewDatabase, relays: int
 ) -> None:
-    publisher, listener = await floor(), await floor()
+    publisher, listener = await new_database(), await new_database()
     await prepare(publisher, listener, aggregates=AGGREGATES)
     command = [
         "embedded", "--publisher", await _url(publisher), "--listener", await _url(listener),

@@ -17,7 +17,7 @@ from shared.messaging.rabbit import (
 )
 from tests.support.broker import RabbitNode
 from tests.support.eventually import eventually
-from tests.support.keeping import keeping
+from tests.support.supervised import supervised
 from tests.support.topology import fresh_topology
 
 pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
@@ -46,7 +46,7 @@ async def test_messages_arrive_after_a_queue_was_deleted_and_declared_again(
     reader, key = Reader(), queue_name(SERVICE)
     bus = RabbitBus(rabbit.url, subscription_seconds=1)
     async with (
-        keeping(partial(bus.consume, SERVICE, [key], reader)),
+        supervised(partial(bus.consume, SERVICE, [key], reader)),
         await aio_pika.connect(rabbit.url) as connection,
     ):
         channel = await connection.channel()

@@ -19,16 +19,16 @@ from shared.db.event_tables import poison_messages
 from shared.messaging import ingestor as ingestor_module
 from shared.messaging import rabbit as rabbit_module
 from shared.messaging.bus import Message, PublishResult
-from shared.messaging.handler import Handler
+from shared.messaging.handler import EventDispatcher
 from shared.messaging.ingestor import Ingestor
 from shared.messaging.rabbit import RabbitBus
 from tests.support.business import EFFECTS, effects
 from tests.support.events import a_numbered_event
 from tests.support.eventually import eventually
-from tests.support.keeping import keeping
-from tests.support.postgres import FLOOR, ZONE, create_tables
+from tests.support.postgres import SHARED_TABLES, ZONE, create_tables
+from tests.support.supervised import supervised
 from tests.support.topology import fresh_topology
-from tests.support.worker import BINDINGS, LISTENER, REACTIONS
+from tests.support.worker import BINDINGS, EVENT_HANDLERS, LISTENER
 
 pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 
@@ -63,8 +63,8 @@ class Hasty(Counting):
     async def ingest_in_doubt(self, body):
         self.attempts += 1
         if body in self._seen:
-            async with self._database.begin_untimed() as work:
-                await ingestor_module._keep_poison(work, [(body, "it crashed a process")])
+            async with self._database.begin_untimed() as tx:
+                await ingestor_module._store_poison(tx, [(body, "it crashed a process")])
         else:
             self._seen.add(body)
             await self.ingest([body])
@@ -83,18 +83,18 @@ async def outage(tmp_path, rabbit, monkeypatch):
     await asyncio.to_thread(server.start)
     server.create_database("listener", owner="listener")
     url = server.url("listener", "listener")
-    await asyncio.to_thread(create_tables, url, FLOOR)
+    await asyncio.to_thread(create_tables, url, SHARED_TABLES)
     database = Database(url, zone=ZONE)
 
     async def run(kind):
-        async with database.begin() as work:
-            await work.run(text(EFFECTS))
+        async with database.begin() as tx:
+            await tx.run(text(EFFECTS))
         await fresh_topology(rabbit.url, [LISTENER], delivery_limit=2)
-        handler = Handler(database, REACTIONS)
+        handler = EventDispatcher(database, EVENT_HANDLERS)
         ingestor = kind(database, handler)
         consume = partial(RabbitBus(rabbit.url).consume, LISTENER, BINDINGS, ingestor)
-        async with keeping(handler.run):
-            async with keeping(consume):
+        async with supervised(handler.run):
+            async with supervised(consume):
                 for number in range(1, BEFORE + 1):
                     await eventually(lambda number=number: _publish(bus, number))
                 await eventually(lambda: _has_effects(database, BEFORE))
@@ -102,12 +102,12 @@ async def outage(tmp_path, rabbit, monkeypatch):
                 for number in range(BEFORE + 1, LAST + 1):
                     assert await _publish(bus, number)
             for part in range(1, RECONNECTIONS + 1):
-                async with keeping(consume):
+                async with supervised(consume):
                     await eventually(
                         lambda part=part: _tried(ingestor, ATTEMPTS * part // RECONNECTIONS)
                     )
             await asyncio.to_thread(server.start)
-            async with keeping(consume):
+            async with supervised(consume):
                 await eventually(lambda: _is_settled(database, LAST))
         return database
 
@@ -147,8 +147,8 @@ async def _tried(ingestor, count):
 
 
 async def _put_aside(database):
-    async with database.begin() as work:
-        rows = await work.rows(select(poison_messages).where(poison_messages.c.tries.is_(None)))
+    async with database.begin() as tx:
+        rows = await tx.rows(select(poison_messages).where(poison_messages.c.tries.is_(None)))
         return [row.reason for row in rows]
 
 

@@ -11,10 +11,10 @@ from shared.contracts.membership import BulletinPublished
 from shared.contracts.notifications import NotificationsReplayRequested
 from shared.db.database import Database
 from shared.db.event_tables import outgoing_events
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.http.server.metrics import Metrics
 from shared.messaging import relay as relaying
-from shared.messaging.handler import Reactions, each
+from shared.messaging.handler import EventHandlers, each
 from shared.messaging.rabbit import EVENTS_EXCHANGE, RabbitBus, queue_name
 from shared.messaging.replay import answers_of, request_missing_events
 from tests.support.broker import RabbitNode
@@ -29,12 +29,12 @@ pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 
 BULLETINS = "membership.bulletin.#"
 EVENTS, AGGREGATES = 200, 20
-Floor = Callable[[], Awaitable[Database]]
+NewDatabase = Callable[[], Awaitable[Database]]
 
 
-async def _react(work: Work, event: BulletinPublished) -> None:
+async def _handle(tx: Transaction, event: BulletinPublished) -> None:
     insert = text("INSERT INTO effects (aggregate_id, number) VALUES (:a, :n)")
-    await work.run(insert, a=event.bulletin_id, n=event.number)
+    await tx.run(insert, a=event.bulletin_id, n=event.number)
 
 
 async def _unbind(node: RabbitNode, service: str, key: str) -> None:
@@ -56,9 +56,9 @@ async def _bind(node: RabbitNode, service: str, key: str) -> None:
 async def _commit(publisher: Database, numbers: range) -> set[Effect]:
     committed = set()
     for number in numbers:
-        async with publisher.begin() as work:
+        async with publisher.begin() as tx:
             things = [f"thing-{i + 1}" for i in range(AGGREGATES)]
-            await work.announce(*(a_numbered_event(thing, number) for thing in things))
+            await tx.publish(*(a_numbered_event(thing, number) for thing in things))
             committed |= {Effect(thing, number) for thing in things}
     return committed
 
@@ -72,14 +72,14 @@ async def bus(rabbit: RabbitNode) -> AsyncIterator[RabbitBus]:
 
 
 async def test_unroutable_events_are_published_once_the_queue_is_bound_again(
-    floor: Floor, rabbit: RabbitNode, bus: RabbitBus, monkeypatch: pytest.MonkeyPatch
+    new_database: NewDatabase, rabbit: RabbitNode, bus: RabbitBus, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The metric counts only the first waiting event of each aggregate."""
     monkeypatch.setattr(relaying, "UNROUTABLE_PAUSE", 1)
-    publisher, listener = await floor(), await floor()
+    publisher, listener = await new_database(), await new_database()
     await prepare(publisher, listener, aggregates=AGGREGATES)
-    reactions: Reactions = {BulletinPublished: [each(_react)]}
-    async with side("notifications", listener, bus, listens=[BULLETINS], reactions=reactions):
+    handlers: EventHandlers = {BulletinPublished: [each(_handle)]}
+    async with side("notifications", listener, bus, listens=[BULLETINS], handlers=handlers):
         await _bound(rabbit, "notifications")
         await _unbind(rabbit, "notifications", BULLETINS)
         async with side("membership", publisher, RabbitBus(rabbit.url)):
@@ -95,12 +95,12 @@ async def test_unroutable_events_are_published_once_the_queue_is_bound_again(
 
 
 async def test_consumer_that_lost_its_binding_requests_the_missing_events(
-    floor: Floor, rabbit: RabbitNode, bus: RabbitBus
+    new_database: NewDatabase, rabbit: RabbitNode, bus: RabbitBus
 ) -> None:
     """The broker reports no error, because another queue is bound. The consumer notices the gap in the sequence numbers."""
-    publisher, listener, other = await floor(), await floor(), await floor()
+    publisher, listener, other = await new_database(), await new_database(), await new_database()
     await prepare(publisher, listener, aggregates=AGGREGATES)
-    reactions: Reactions = {BulletinPublished: [each(_react)]}
+    handlers: EventHandlers = {BulletinPublished: [each(_handle)]}
     gap = timedelta(seconds=0.2)
     async with (
         side(
@@ -108,7 +108,7 @@ async def test_consumer_that_lost_its_binding_requests_the_missing_events(
             publisher,
             bus,
             listens=["notifications.replay.#"],
-            reactions=answers_of("membership"),
+            handlers=answers_of("membership"),
         ),
         side("cases", other, RabbitBus(rabbit.url), listens=[BULLETINS]),
         side(
@@ -116,7 +116,7 @@ async def test_consumer_that_lost_its_binding_requests_the_missing_events(
             listener,
             RabbitBus(rabbit.url),
             listens=[BULLETINS],
-            reactions=reactions,
+            handlers=handlers,
         ),
     ):
         for service in ("notifications", "cases", "membership"):
@@ -130,10 +130,8 @@ async def test_consumer_that_lost_its_binding_requests_the_missing_events(
         committed |= await _commit(publisher, range(8, 9))
 
         async def asked_and_arrived() -> bool:
-            async with listener.begin() as work:
-                await request_missing_events(
-                    work, "notifications", NotificationsReplayRequested, gap
-                )
+            async with listener.begin() as tx:
+                await request_missing_events(tx, "notifications", NotificationsReplayRequested, gap)
             return await _arrived(listener, committed)
 
         await eventually(asked_and_arrived, within=30)
@@ -155,24 +153,24 @@ async def _bound(node: RabbitNode, service: str) -> None:
 
 
 async def _unroutable(publisher: Database, count: int) -> bool:
-    async with publisher.begin() as work:
-        found = await work.value(
+    async with publisher.begin() as tx:
+        found = await tx.value(
             text("SELECT count(*) FROM outgoing_events WHERE last_error = 'unroutable'")
         )
     return bool(found == count)
 
 
 async def _published(publisher: Database) -> int:
-    async with publisher.begin() as work:
-        rows = await work.rows(
+    async with publisher.begin() as tx:
+        rows = await tx.rows(
             select(outgoing_events).where(outgoing_events.c.published_at.is_not(None))
         )
         return len(rows)
 
 
 async def _all_published(publisher: Database) -> bool:
-    async with publisher.begin() as work:
-        waiting = await work.value(
+    async with publisher.begin() as tx:
+        waiting = await tx.value(
             text("SELECT count(*) FROM outgoing_events WHERE published_at IS NULL")
         )
     return not waiting

@@ -95,8 +95,8 @@ async def test_malformed_token_gets_401(
         "/v1/applications", headers=[(b"Authorization", authorization.encode("latin-1"))]
     )
     assert_problem(answer, 401, log)
-    said = answer.headers["www-authenticate"]
-    assert said == 'Bearer realm="gongyue", error="invalid_token"'
+    text = answer.headers["www-authenticate"]
+    assert text == 'Bearer realm="gongyue", error="invalid_token"'
     without = await world.http.get("/v1/applications")
     assert without.headers["www-authenticate"] == 'Bearer realm="gongyue"'
 

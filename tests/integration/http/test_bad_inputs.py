@@ -90,9 +90,9 @@ async def test_valid_value_is_accepted(world: World) -> None:
 async def test_repeated_request_content_is_detected(log: pytest.LogCaptureFixture) -> None:
     """Checks that ``assert_problem`` detects a response or log line that repeats the request."""
     log.set_level(logging.INFO, "gongyue.access")
-    for said, line in ((CANARY, "request"), ("nothing", CANARY)):
+    for text, line in ((CANARY, "request"), ("nothing", CANARY)):
         logging.getLogger("gongyue.access").info(line)
-        answer = httpx.Response(422, json={"status": 422, "detail": said})
+        answer = httpx.Response(422, json={"status": 422, "detail": text})
         answer.headers["content-type"] = MEDIA_TYPE
         with pytest.raises(AssertionError):
             assert_problem(answer, 422, log)

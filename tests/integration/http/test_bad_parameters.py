@@ -145,14 +145,14 @@ async def test_csv_export_escapes_formulas(world: World) -> None:
     """The API refuses such names. The export must escape them even if they are in the database."""
     number = await world.bulletin()
     names = ["=1+1", "+1", "-1", "@SUM(1)", "\t1", "\r1", '=A1,"x"']
-    async with world.database("membership").begin() as work:
+    async with world.database("membership").begin() as tx:
         select = text("SELECT content FROM bulletins WHERE number = :number")
-        kept = await work.value(select, number=number)
+        kept = await tx.value(select, number=number)
         movement = kept["movements"][0]
         lines = [{**movement, "legal_name_zh": name} for name in names]
         content = json.dumps({**kept, "movements": lines})
         update = text("UPDATE bulletins SET content = :content WHERE number = :number")
-        await work.run(update, number=number, content=content)
+        await tx.run(update, number=number, content=content)
     answer = await world.as_(Who.PUBLIC).ask(
         "GET", f"/v1/bulletins/{number}", headers={"Accept": "text/csv"}, expect=200
     )

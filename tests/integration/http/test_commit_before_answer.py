@@ -166,9 +166,9 @@ def test_no_dependency_runs_code_after_the_response() -> None:
 
 
 def test_dependency_that_yields_is_detected() -> None:
-    source = "async def work():\n    yield 1\n\nWork = Annotated[int, Depends(work)]\n"
-    assert dependencies_that_yield([ast.parse(source)]) == {"work"}
-    in_time = source.replace("(work)", "(work, scope='function')")
+    source = "async def session():\n    yield 1\n\nSession = Annotated[int, Depends(session)]\n"
+    assert dependencies_that_yield([ast.parse(source)]) == {"session"}
+    in_time = source.replace("(session)", "(session, scope='function')")
     assert dependencies_that_yield([ast.parse(in_time)]) == set()
 
 

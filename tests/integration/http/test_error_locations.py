@@ -77,9 +77,9 @@ async def test_an_application_hears_of_all_its_faults_under_the_type_of_the_firs
 
 
 @pytest.mark.parametrize("address", ["nobody", "n" * 65 + "@unit.example"], ids=["no @", "long"])
-@pytest.mark.parametrize(("language", "said"), [("zh", "电子邮箱"), ("en", "e-mail address")])
+@pytest.mark.parametrize(("language", "text"), [("zh", "电子邮箱"), ("en", "e-mail address")])
 async def test_a_wrong_email_address_is_called_one(
-    world: World, address: str, language: str, said: str
+    world: World, address: str, language: str, text: str
 ) -> None:
     body, headers = application(contact_email=address), {"Accept-Language": language}
     answer = await world.as_(Who.SECRETARY).ask(
@@ -88,7 +88,7 @@ async def test_a_wrong_email_address_is_called_one(
     (error,) = answer.json()["errors"]
     assert error.keys() == {"pointer", "code", "message"}
     assert error["code"] == "string_pattern_mismatch"
-    assert said in error["message"]
+    assert text in error["message"]
 
 
 async def test_a_sector_is_named_in_chinese_beside_its_key(world: World) -> None:

@@ -42,9 +42,9 @@ def titled(title: str) -> dict[str, Any]:
 
 async def drafts(world: World, title: str) -> list[str]:
     """The ids of the drafts with this title."""
-    async with world.database("notifications").begin() as work:
+    async with world.database("notifications").begin() as tx:
         statement = text("SELECT id FROM circulars WHERE content #>> '{title,zh}' = :title")
-        return [row.id for row in await work.rows(statement, title=title)]
+        return [row.id for row in await tx.rows(statement, title=title)]
 
 
 async def test_fifty_concurrent_requests_with_one_key_create_one_draft(world: World) -> None:
@@ -168,8 +168,8 @@ async def test_response_with_a_secret_is_not_stored(world: World) -> None:
     assert not any(REPLAYED in answer.headers for answer in answers)
     first, second = (answer.json()["code"] for answer in answers)
     assert first != second
-    async with world.database("membership").begin() as work:
-        kept = await work.value(text("SELECT string_agg(t::text, ' ') FROM idempotency_keys t"))
+    async with world.database("membership").begin() as tx:
+        kept = await tx.value(text("SELECT string_agg(t::text, ' ') FROM idempotency_keys t"))
     assert not any(word in kept for word in ("secret", first, second))
 
 
@@ -178,8 +178,8 @@ async def test_retry_gets_409_while_the_first_request_is_running(
 ) -> None:
     monkeypatch.setattr(idempotency, "WAIT_MILLISECONDS", 50)
     secretary, body = world.as_(Who.SECRETARY), titled("稍候")
-    async with world.database("notifications").begin() as work:
-        await work.run(text("LOCK TABLE circulars IN SHARE MODE"))
+    async with world.database("notifications").begin() as tx:
+        await tx.run(text("LOCK TABLE circulars IN SHARE MODE"))
         both = [
             asyncio.create_task(secretary.ask("POST", "/v1/circulars", body, headers=keyed("slow")))
             for _ in range(2)
@@ -234,12 +234,12 @@ async def test_clients_that_disconnect_and_retry_create_one_draft_each(
     titles = [f"断线{number}" for number in range(CLIENTS)]
     async with listening(world.host) as server:
         await asyncio.gather(*(retry_until_answered(server, title) for title in titles))
-    async with world.database("notifications").begin() as work:
+    async with world.database("notifications").begin() as tx:
         statement = text(
             "SELECT * FROM (SELECT id, content #>> '{title,zh}' AS title FROM circulars) AS c"
             " WHERE title LIKE '断线%'"
         )
-        made = await work.rows(statement)
+        made = await tx.rows(statement)
     answered = {(json.loads(answer.body)["id"], title) for title, answer in answers.items()}
     assert Counter(map(tuple, made)) == Counter(answered)
     assert len(answered) == CLIENTS
@@ -271,8 +271,8 @@ async def test_retry_after_a_crash_between_commit_and_response_gets_the_stored_r
                 "POST", "/v1/applications", body, expect=201, headers=keyed("killed")
             )
         assert answer.headers[REPLAYED] == "true"
-        async with world.database("membership").begin() as work:
-            rows = await work.rows(text("SELECT id FROM applications"))
+        async with world.database("membership").begin() as tx:
+            rows = await tx.rows(text("SELECT id FROM applications"))
         assert [row.id for row in rows] == [answer.json()["id"]]
 
 

@@ -76,7 +76,7 @@ async def test_alerts_fire_if_somebody_must_act_and_only_then() -> None:
 
 async def test_metrics_say_that_the_database_is_down(postgres: TestPostgres) -> None:
     """Prometheus would take a server error for a service that is down."""
-    url = await asyncio.to_thread(postgres.floor)
+    url = await asyncio.to_thread(postgres.new_database)
     database = Database(url, zone=ZONE)
     metrics = Metrics("cases", database)
     assert 'database_up{service="cases"} 1.0' in (await metrics.exposition()).decode()
@@ -91,9 +91,9 @@ async def test_metrics_say_that_the_database_is_down(postgres: TestPostgres) -> 
 
 
 async def test_metrics_compare_the_clocks_of_the_service_and_its_database(
-    floor: Callable[[], Awaitable[Database]],
+    new_database: Callable[[], Awaitable[Database]],
 ) -> None:
-    database = await floor()
+    database = await new_database()
     assert abs((await Metrics("cases", database).gauges())["clock_ahead_seconds"]) < 10
     async with database.engine.begin() as db:
         name, path = database.engine.url.database, "public, pg_catalog"

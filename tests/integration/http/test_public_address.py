@@ -91,7 +91,7 @@ class Reader:
         if token:  # spreadsheets have addresses of the API, which knows no cookies
             self._headers["Authorization"] = f"Bearer {token}"
         self.seen = {*NO_PAGES}
-        self.faults: list[str] = []
+        self.errors: list[str] = []
         self._found_on: dict[str, str] = {}
 
     async def follow(self, paths: Sequence[str]) -> None:
@@ -108,9 +108,9 @@ class Reader:
 
     def read(self, path: str, answer: httpx.Response) -> list[str]:
         """The links in a response, without their queries, because these have no end."""
-        said = f"{answer.headers} {answer.text}".replace(OWN_RECEIVER, "")
-        if answer.status_code == 404 or answer.is_server_error or "127.0.0.1:" in said:
-            self.faults.append(f"{path}, on {self._found_on.get(path)}: {answer.status_code}")
+        text = f"{answer.headers} {answer.text}".replace(OWN_RECEIVER, "")
+        if answer.status_code == 404 or answer.is_server_error or "127.0.0.1:" in text:
+            self.errors.append(f"{path}, on {self._found_on.get(path)}: {answer.status_code}")
         if "location" in answer.headers:
             return self._own([answer.headers["location"]])
         found = (unescape(one or other) for one, other in LINKS.findall(answer.text))
@@ -135,7 +135,7 @@ async def test_every_address_leads_to_the_public_one(
         )
         await reader.follow(reader.read("the new calendar", page))
         assert any(re.fullmatch(r"/zh/calendar/[\w-]+\.ics", path) for path in reader.seen)
-    assert not reader.faults, "\n".join(reader.faults)
+    assert not reader.errors, "\n".join(reader.errors)
 
 
 @pytest.mark.parametrize("type_", PUBLIC_TYPES)

@@ -19,8 +19,8 @@ from services.membership.service import membership
 from services.membership.settings import MembershipSettings
 from shared.db.event_tables import idempotency_keys, outgoing_events
 from shared.http.access import PUBLIC_ACCESS
-from shared.http.dependencies import CurrentWork
-from shared.http.route import WorkRoute
+from shared.http.dependencies import CurrentTransaction
+from shared.http.route import ServiceRoute
 from shared.messaging.memory import MemoryBus
 from shared.service import Part
 from tests.support.events import an_event
@@ -35,20 +35,20 @@ HEADERS = {
 router = APIRouter(
     prefix="/v1",
     tags=["Tests"],
-    route_class=WorkRoute,
+    route_class=ServiceRoute,
     dependencies=[Depends(PUBLIC_ACCESS)],
 )
 
 
 @router.post("/claims/in-confidence")
-async def tell_in_confidence(work: CurrentWork) -> dict[str, str]:
-    await work.announce(an_event())
+async def tell_in_confidence(tx: CurrentTransaction) -> dict[str, str]:
+    await tx.publish(an_event())
     return {"told": "yes"}
 
 
 @router.post("/claims/openly")
-async def tell_openly(work: CurrentWork) -> dict[str, str]:
-    await work.announce(an_event())
+async def tell_openly(tx: CurrentTransaction) -> dict[str, str]:
+    await tx.publish(an_event())
     return {"told": "yes"}
 
 
@@ -61,7 +61,7 @@ async def tell_uncounted(fails: bool = False) -> dict[str, str]:
 
 @pytest.fixture
 async def app(postgres: TestPostgres) -> AsyncIterator[RunningApp]:
-    url = await asyncio.to_thread(postgres.floor)
+    url = await asyncio.to_thread(postgres.new_database)
     service = replace(
         membership(MembershipSettings(database_url=SecretStr(url)), SUITE),
         routers=[router],
@@ -87,9 +87,9 @@ async def test_only_recorded_routes_leave_a_trace(
     assert ("parameters" in documented) is is_traced, (
         "only recorded routes accept an Idempotency-Key"
     )
-    async with app.database.begin() as work:
-        keys = await work.rows(select(idempotency_keys))
-        [event] = await work.rows(select(outgoing_events))
+    async with app.database.begin() as tx:
+        keys = await tx.rows(select(idempotency_keys))
+        [event] = await tx.rows(select(outgoing_events))
     assert bool(keys) is is_traced
     envelope = json.loads(event.body)
     assert ("requestid" in envelope) is is_traced
@@ -124,8 +124,8 @@ async def test_event_carries_the_request_id_and_an_invalid_one_is_replaced(
 ) -> None:
     await app.public.post("/v1/claims/openly", headers={"X-Request-ID": "a good one?"})
     await app.public.post("/v1/claims/openly", headers={"X-Request-ID": "good-1"})
-    async with app.database.begin() as work:
-        events = await work.rows(select(outgoing_events).order_by(outgoing_events.c.position))
+    async with app.database.begin() as tx:
+        events = await tx.rows(select(outgoing_events).order_by(outgoing_events.c.position))
     made, given = (json.loads(event.body)["requestid"] for event in events)
     assert made.startswith("req_")
     assert given == "good-1"

@@ -6,9 +6,9 @@ from dataclasses import replace
 import pytest
 from fastapi import APIRouter, Depends
 
-from services.membership.members.api import CurrentDesk
+from services.membership.members.api import CurrentContext
 from shared.http.access import Access
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.http.throttling import Quota
 from shared.kernel.actor import Role, Scope
 from shared.messaging.memory import MemoryBus
@@ -21,14 +21,14 @@ router = APIRouter(
     prefix="/v1",
     tags=["tests"],
     dependencies=[Depends(Access(scope=Scope.ALL))],
-    route_class=WorkRoute,
+    route_class=ServiceRoute,
 )
 
 
 @router.post("/rare", dependencies=[Depends(Quota(per_hour=2))])
-async def do_what_is_rare(desk: CurrentDesk) -> str:
+async def do_what_is_rare(ctx: CurrentContext) -> str:
     """An action with a quota."""
-    return desk.own_member
+    return ctx.own_member
 
 
 async def test_every_change_is_recorded_with_its_author(office: Office) -> None:

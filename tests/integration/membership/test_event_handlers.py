@@ -26,13 +26,15 @@ from shared.kernel.ids import new_id
 from shared.kernel.ratio import Ratio
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
 from shared.kernel.terms import Term
-from shared.messaging.handler import Reaction, Reactions
+from shared.messaging.handler import EventHandler, EventHandlers
 from tests.integration.membership.office import DAY, Office, Unit
 from tests.support.eventually import eventually
 from tests.support.parts import hear
 from tests.support.suite import ISSUER
 
-ROSTER: Reactions = {event: [Reaction(enter_changes, at_once=True)] for event in ROSTER_EVENTS}
+ROSTER: EventHandlers = {
+    event: [EventHandler(enter_changes, at_once=True)] for event in ROSTER_EVENTS
+}
 
 
 def founded(valid_on: str, *units: Unit) -> ConventionFounded:
@@ -207,13 +209,13 @@ async def member_with_changes(office: Office) -> Unit:
 
 
 async def test_replay_returns_every_register_change_in_order(
-    office: Office, floor: Callable[[], Awaitable[Database]]
+    office: Office, new_database: Callable[[], Awaitable[Database]]
 ) -> None:
     """It works after old outbox rows were deleted. A roster built from the events matches the register."""
     await member_with_changes(office)
     await office.execute("UPDATE outgoing_events SET published_at = '2000-01-01'")
-    async with office.database.begin() as work:
-        assert await delete_old_rows(work) > 0
+    async with office.database.begin() as tx:
+        assert await delete_old_rows(tx) > 0
     heard = await replayed(office, register_from=1)
     assert [e.data["register_version"] for e in heard] == list(range(1, 7))
     follows: dict[str, int] = {}
@@ -222,10 +224,10 @@ async def test_replay_returns_every_register_change_in_order(
         assert int(event.follows) == follows.get(event.partitionkey, 0)
         follows[event.partitionkey] = int(event.sequence)
     assert max(follows.values()) > sum(e.partitionkey == heard[0].partitionkey for e in heard)
-    listener = await floor()
+    listener = await new_database()
     await store_and_handle(listener, heard[::-1])
-    async with listener.begin() as work:
-        reached = await watermark(work)
+    async with listener.begin() as tx:
+        reached = await watermark(tx)
     register = await office.public.get("/v1/register")
     assert reached.version == register["register_version"]
     assert reached.head == register["register_head"]
@@ -237,7 +239,7 @@ async def store_and_handle(listener: Database, heard: Sequence[Envelope]) -> Non
 
 
 async def test_other_services_know_when_a_later_successor_starts(
-    office: Office, floor: Callable[[], Awaitable[Database]]
+    office: Office, new_database: Callable[[], Awaitable[Database]]
 ) -> None:
     unit = await office.member()
     successor = {
@@ -248,13 +250,13 @@ async def test_other_services_know_when_a_later_successor_starts(
         "valid_from": (await office.now() + 3 * DAY).isoformat(timespec="seconds"),
     }
     await office.chair(unit).post(f"{unit.path}/representatives", successor, expect=201)
-    listener = await floor()
+    listener = await new_database()
     await store_and_handle(listener, await office.announced(*ROSTER_EVENTS))
     for span, expected in ((0 * DAY, (True, False)), (4 * DAY, (False, True))):
-        async with listener.begin() as work:
-            work.now = await office.now() + span
+        async with listener.begin() as tx:
+            tx.now = await office.now() + span
             former, later = [
-                unit.member_id in await represented(work, Subject(ISSUER, sub), Scope.VOTE)
+                unit.member_id in await represented(tx, Subject(ISSUER, sub), Scope.VOTE)
                 for sub in (unit.chair, "successor")
             ]
         assert (former, later) == expected

@@ -15,13 +15,13 @@ END_OTHERS = text(
 
 
 async def test_closed_connections_are_not_reused(
-    floor: Callable[[], Awaitable[Database]],
+    new_database: Callable[[], Awaitable[Database]],
 ) -> None:
-    database = await floor()
+    database = await new_database()
     async with database.begin(), database.begin(), database.begin():
         pass  # now the pool holds three connections
-    async with database.begin() as work:
-        assert await work.value(END_OTHERS) == 2
+    async with database.begin() as tx:
+        assert await tx.value(END_OTHERS) == 2
 
     async def all_work() -> bool:
         try:

@@ -19,12 +19,12 @@ from shared.db.event_tables import (
     outgoing_events,
     poison_messages,
 )
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 from shared.kernel.errors import Conflict
 from shared.kernel.ids import new_id
 from shared.messaging import handler, ingestor
-from shared.messaging.handler import Handler, each
+from shared.messaging.handler import EventDispatcher, each
 from shared.messaging.ingestor import PROMPT, Ingestor
 from tests.support.events import a_numbered_event, an_event
 from tests.support.eventually import eventually
@@ -44,17 +44,17 @@ class Listening:
         self.may_go_on.set()
         self.duplicates = 0
         self.handled_at: list[datetime] = []
-        self.handler = Handler(database, {BulletinPublished: [each(self._react)]})
+        self.handler = EventDispatcher(database, {BulletinPublished: [each(self._handle)]})
         self.ingestor = Ingestor(database, self.handler, self._note_duplicates)
 
-    async def _react(self, work: Work, event: BulletinPublished) -> None:
+    async def _handle(self, tx: Transaction, event: BulletinPublished) -> None:
         if event.number == self.refused:
             raise Conflict
-        await work.run(text("INSERT INTO effects VALUES (:n)"), n=event.number)
+        await tx.run(text("INSERT INTO effects VALUES (:n)"), n=event.number)
         self.reacts.set()
         await self.may_go_on.wait()
-        await work.announce(an_event())
-        self.handled_at.append(work.now)
+        await tx.publish(an_event())
+        self.handled_at.append(tx.now)
 
     def _note_duplicates(self, count: int) -> None:
         self.duplicates += count
@@ -63,8 +63,8 @@ class Listening:
         await self.ingestor.store_and_handle([event.to_json() for event in announced])
 
     async def effects(self) -> Sequence[int]:
-        async with self.database.begin() as work:
-            rows = await work.rows(text("SELECT number FROM effects ORDER BY n"))
+        async with self.database.begin() as tx:
+            rows = await tx.rows(text("SELECT number FROM effects ORDER BY n"))
             return [row.number for row in rows]
 
     async def until(self, *effects: int) -> None:
@@ -74,16 +74,16 @@ class Listening:
         await eventually(are_there)
 
     async def statuses(self) -> dict[str, str]:
-        async with self.database.begin() as work:
-            rows = await work.rows(select(incoming_events))
+        async with self.database.begin() as tx:
+            rows = await tx.rows(select(incoming_events))
             return {row.event_id: row.status for row in rows}
 
 
 @pytest.fixture
-async def listening(floor: Callable[[], Awaitable[Database]]) -> Listening:
-    listening = Listening(await floor())
-    async with listening.database.begin() as work:
-        await work.run(text("CREATE TABLE effects (number integer, n serial)"))
+async def listening(new_database: Callable[[], Awaitable[Database]]) -> Listening:
+    listening = Listening(await new_database())
+    async with listening.database.begin() as tx:
+        await tx.run(text("CREATE TABLE effects (number integer, n serial)"))
     return listening
 
 
@@ -113,23 +113,23 @@ async def test_small_batch_is_handled_before_it_is_acknowledged(
     assert await listening.effects() == [1, 7, 2, 3]
     assert set((await listening.statuses()).values()) == {"done"}
     assert await listening.handler.handle_waiting() == 0
-    async with listening.database.begin() as work:
-        unhandled = await work.value(
+    async with listening.database.begin() as tx:
+        unhandled = await tx.value(
             text("SELECT count(*) FROM incoming_events WHERE handled_at IS NULL")
         )
-        published = await work.value(text("SELECT count(*) FROM outgoing_events"))
+        published = await tx.value(text("SELECT count(*) FROM outgoing_events"))
     assert (unhandled, published) == (0, 4)
     assert await alarm.rest(listening.handler.handle_waiting)
 
 
 async def test_reaction_gets_procedure_time(listening: Listening) -> None:
-    async with listening.database.begin() as work:
-        await work.run(text("INSERT INTO test_clock (advance) VALUES (interval '1 year')"))
-    async with listening.database.begin() as work:
-        before = work.now
+    async with listening.database.begin() as tx:
+        await tx.run(text("INSERT INTO test_clock (advance) VALUES (interval '1 year')"))
+    async with listening.database.begin() as tx:
+        before = tx.now
     await listening.store_and_handle(announced(new_id("bul"), 1))
-    async with listening.database.begin() as work:
-        assert before < listening.handled_at[0] < work.now
+    async with listening.database.begin() as tx:
+        assert before < listening.handled_at[0] < tx.now
 
 
 async def test_refused_event_does_not_affect_others_in_its_batch(
@@ -184,8 +184,8 @@ async def test_duplicate_event_has_no_second_effect(listening: Listening) -> Non
 async def test_malformed_message_is_kept_and_does_not_block_others(listening: Listening) -> None:
     await listening.ingestor.store_and_handle([b"no event", announced(new_id("bul"), 1).to_json()])
     assert await listening.handler.handle_waiting() == 1
-    async with listening.database.begin() as work:
-        kept = await work.rows(select(poison_messages))
+    async with listening.database.begin() as tx:
+        kept = await tx.rows(select(poison_messages))
     assert [row.body for row in kept] == [b"no event"]
 
 
@@ -197,8 +197,8 @@ async def test_an_event_that_no_table_can_hold_is_kept_and_does_not_block_others
     zero = good.model_copy(update={"id": new_id("evt"), "partitionkey": "a\0b"})
     await listening.store_and_handle(last, good, zero)
     assert await listening.handler.handle_waiting() == 1
-    async with listening.database.begin() as work:
-        kept = await work.rows(select(poison_messages))
+    async with listening.database.begin() as tx:
+        kept = await tx.rows(select(poison_messages))
     assert {row.body for row in kept} == {last.to_json(), zero.to_json()}
 
 
@@ -208,8 +208,8 @@ async def test_dead_event_stays_dead_when_it_arrives_again(
     aggregate = new_id("bul")
     event, next_event = announced(aggregate, 1), announced(aggregate, 2, sequence=2)
     await listening.ingestor.ingest([event.to_json()])
-    async with listening.database.begin() as work:
-        await work.run(update(incoming_events).values(status="dead"))
+    async with listening.database.begin() as tx:
+        await tx.run(update(incoming_events).values(status="dead"))
     await listening.store_and_handle(event)
     await listening.store_and_handle(event, next_event)
     assert await listening.handler.handle_waiting() == 0
@@ -225,8 +225,8 @@ async def test_different_event_with_a_known_sequence_number_is_a_poison_message(
     await listening.store_and_handle(announced(aggregate, 2), announced(new_id("bul"), 3))
     assert await listening.handler.handle_waiting() == 1
     assert await listening.effects() == [1, 3]
-    async with listening.database.begin() as work:
-        poison = await work.rows(select(poison_messages))
+    async with listening.database.begin() as tx:
+        poison = await tx.rows(select(poison_messages))
     assert [row.reason for row in poison] == ["its sequence belongs to another event"]
 
 
@@ -245,7 +245,7 @@ async def test_late_event_does_not_reset_the_position_in_its_aggregate(
 async def test_batch_does_not_wait_for_a_reaction_in_another_process(
     listening: Listening, monkeypatch: pytest.MonkeyPatch, *, is_prompt: bool
 ) -> None:
-    """The event that must wait is handled right after the reaction, without waiting for the next poll."""
+    """The event that must wait is handled right after the event handler, without waiting for the next poll."""
     monkeypatch.setattr(handler, "POLL_SECONDS", NEVER)
     first, second = new_id("bul"), new_id("bul")
     await listening.store_and_handle(announced(first, 1))
@@ -281,8 +281,8 @@ async def test_test_clock_waits_for_an_event_that_is_being_handled(
     assert not settling.done()
     listening.may_go_on.set()
     await handling
-    async with listening.database.begin() as work:
-        await work.run(delete(outgoing_events))
+    async with listening.database.begin() as tx:
+        await tx.run(delete(outgoing_events))
     await settling
 
 
@@ -295,18 +295,16 @@ async def test_concurrent_transactions_that_store_one_event_do_not_deadlock(
     arrive = listening.ingestor.store_and_handle if is_prompt else listening.ingestor.ingest
     aggregate = {"source": event.publisher, "aggregate_id": event.partitionkey}
     with caplog.at_level(logging.WARNING):
-        async with listening.database.begin() as work:
+        async with listening.database.begin() as tx:
             stored = {"event_id": event.id, "type": event.type, "body": event.to_json().decode()}
-            await work.add(incoming_events, {**aggregate, **stored, "sequence": 1, "follows": 0})
+            await tx.add(incoming_events, {**aggregate, **stored, "sequence": 1, "follows": 0})
             arriving = asyncio.create_task(arrive([event.to_json()]))
 
             async def waits() -> bool:
-                return bool(
-                    await work.value(text("SELECT count(*) FROM pg_locks WHERE NOT granted"))
-                )
+                return bool(await tx.value(text("SELECT count(*) FROM pg_locks WHERE NOT granted")))
 
             await eventually(waits)
-            await work.add(incoming_aggregates, aggregate)
+            await tx.add(incoming_aggregates, aggregate)
         await arriving
     assert faults(caplog) == []
     assert await listening.handler.handle_waiting() == 1

@@ -12,16 +12,16 @@ from shared.contracts.amendments import RollRequested
 from shared.contracts.notifications import NotificationsReplayRequested
 from shared.db.database import Database
 from shared.db.event_tables import incoming_aggregates, incoming_events, outgoing_events
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.errors import Conflict, NotFound
-from shared.messaging.handler import RETRY_SECONDS, Handler, Reactions, each
+from shared.messaging.handler import RETRY_SECONDS, EventDispatcher, EventHandlers, each
 from shared.messaging.ingestor import Ingestor
 from shared.messaging.memory import MemoryBus
 from shared.messaging.relay import Relay
 from shared.messaging.replay import next_gap, request_missing_events
 from tests.support.events import an_event
 from tests.support.eventually import eventually
-from tests.support.keeping import keeping
+from tests.support.supervised import supervised
 from tests.support.wrong_clock import written_ahead
 
 
@@ -36,23 +36,23 @@ class Wired:
         self.breaks: set[str] = set()
         self.bus = MemoryBus()
         self.relay = Relay(publisher, self.bus, has_consumer=lambda _type: True)
-        reactions: Reactions = {RollRequested: [each(self._react)]}
-        self.handler = Handler(listener, reactions)
+        handlers: EventHandlers = {RollRequested: [each(self._handle)]}
+        self.handler = EventDispatcher(listener, handlers)
         self.ingestor = Ingestor(listener, self.handler)
 
-    async def _react(self, work: Work, event: RollRequested) -> None:
+    async def _handle(self, tx: Transaction, event: RollRequested) -> None:
         if event.request_id in self.refuses:
             raise Conflict
         if event.request_id in self.not_yet:
             raise NotFound
         if event.request_id in self.breaks:
-            raise RuntimeError("the reaction fails")
+            raise RuntimeError("the event handler fails")
         insert = text("INSERT INTO effects VALUES (:a) RETURNING n")
-        self.seen.append((event.request_id, await work.value(insert, a=event.request_id)))
+        self.seen.append((event.request_id, await tx.value(insert, a=event.request_id)))
 
     async def statuses(self) -> dict[str, str]:
-        async with self.listener.begin() as work:
-            rows = await work.rows(select(incoming_events))
+        async with self.listener.begin() as tx:
+            rows = await tx.rows(select(incoming_events))
             return {row.aggregate_id: row.status for row in rows}
 
     async def move(self) -> None:
@@ -61,10 +61,10 @@ class Wired:
 
 
 @pytest.fixture
-async def wired(floor: Callable[[], Awaitable[Database]]) -> Any:
-    wired = Wired(await floor(), await floor())
-    async with wired.listener.begin() as work:
-        await work.run(text("CREATE TABLE effects (a text, n serial)"))
+async def wired(new_database: Callable[[], Awaitable[Database]]) -> Any:
+    wired = Wired(await new_database(), await new_database())
+    async with wired.listener.begin() as tx:
+        await tx.run(text("CREATE TABLE effects (a text, n serial)"))
     task = asyncio.create_task(wired.bus.consume("listener", ["amendments.roll.#"], wired.ingestor))
     await asyncio.sleep(0)
     yield wired
@@ -73,34 +73,34 @@ async def wired(floor: Callable[[], Awaitable[Database]]) -> Any:
 
 async def test_committed_events_arrive_and_rolled_back_events_do_not(wired: Wired) -> None:
     kept, dropped = an_event(), an_event()
-    async with wired.publisher.begin() as work:
-        await work.announce(kept)
+    async with wired.publisher.begin() as tx:
+        await tx.publish(kept)
     with pytest.raises(ZeroDivisionError):
-        async with wired.publisher.begin() as work:
-            await work.announce(dropped)
+        async with wired.publisher.begin() as tx:
+            await tx.publish(dropped)
             raise ZeroDivisionError
     await wired.move()
     assert [a for a, _ in wired.seen] == [kept.request_id]
 
 
 async def test_event_that_arrives_twice_has_one_effect(wired: Wired) -> None:
-    async with wired.publisher.begin() as work:
-        await work.announce(an_event())
+    async with wired.publisher.begin() as tx:
+        await tx.publish(an_event())
     await wired.move()
-    async with wired.publisher.begin() as work:
-        await work.run(outgoing_events.update().values(published_at=None))
+    async with wired.publisher.begin() as tx:
+        await tx.run(outgoing_events.update().values(published_at=None))
     await wired.move()
     assert len(wired.seen) == 1
 
 
 async def test_events_of_one_aggregate_are_handled_in_order(wired: Wired) -> None:
     ids = [an_event().request_id for _ in range(3)]
-    async with wired.publisher.begin() as work:
+    async with wired.publisher.begin() as tx:
         for _ in range(40):
-            await work.announce(*(an_event(id) for id in ids))
+            await tx.publish(*(an_event(id) for id in ids))
     await wired.move()
-    async with wired.listener.begin() as work:
-        handled = await work.rows(select(incoming_aggregates))
+    async with wired.listener.begin() as tx:
+        handled = await tx.rows(select(incoming_aggregates))
     assert {row.handled for row in handled} == {40}
     assert len(wired.seen) == 120
 
@@ -108,8 +108,8 @@ async def test_events_of_one_aggregate_are_handled_in_order(wired: Wired) -> Non
 async def test_refused_event_does_not_block_others(wired: Wired) -> None:
     refused, other = an_event(), an_event()
     wired.refuses.add(refused.request_id)
-    async with wired.publisher.begin() as work:
-        await work.announce(refused, other)
+    async with wired.publisher.begin() as tx:
+        await tx.publish(refused, other)
     await wired.move()
     assert await wired.statuses() == {
         refused.request_id: "refused",
@@ -120,13 +120,13 @@ async def test_refused_event_does_not_block_others(wired: Wired) -> None:
 async def test_event_whose_subject_is_not_found_is_retried(wired: Wired) -> None:
     early, other = an_event(), an_event()
     wired.not_yet.add(early.request_id)
-    async with wired.publisher.begin() as work:
-        await work.announce(early, other)
+    async with wired.publisher.begin() as tx:
+        await tx.publish(early, other)
     await wired.move()
     assert (await wired.statuses())[early.request_id] == "pending"
     wired.not_yet.clear()
-    async with wired.listener.begin() as work:
-        await work.run(incoming_events.update().values(next_attempt_at=work.now))
+    async with wired.listener.begin() as tx:
+        await tx.run(incoming_events.update().values(next_attempt_at=tx.now))
     await wired.move()
     assert (await wired.statuses())[early.request_id] == "done"
 
@@ -136,17 +136,17 @@ async def test_event_that_keeps_failing_is_dead_and_blocks_only_its_aggregate(
 ) -> None:
     broken, other = an_event(), an_event()
     wired.breaks.add(broken.request_id)
-    async with wired.publisher.begin() as work:
-        await work.announce(broken, an_event(broken.request_id), other)
+    async with wired.publisher.begin() as tx:
+        await tx.publish(broken, an_event(broken.request_id), other)
     await wired.move()
     for attempts in (len(RETRY_SECONDS) - 1, len(RETRY_SECONDS)):  # as after three days
         assert (await wired.statuses())[broken.request_id] == "pending"
-        async with wired.listener.begin() as work:
-            changed = {"next_attempt_at": work.now, "attempts": attempts}
-            await work.run(incoming_events.update().values(**changed))
+        async with wired.listener.begin() as tx:
+            changed = {"next_attempt_at": tx.now, "attempts": attempts}
+            await tx.run(incoming_events.update().values(**changed))
         await wired.move()
-    async with wired.listener.begin() as work:
-        rows = await work.rows(select(incoming_events))
+    async with wired.listener.begin() as tx:
+        rows = await tx.rows(select(incoming_events))
         found = {(row.aggregate_id, row.sequence): row.status for row in rows}
     assert found == {
         (broken.request_id, 1): "dead",
@@ -158,22 +158,22 @@ async def test_event_that_keeps_failing_is_dead_and_blocks_only_its_aggregate(
 async def test_events_do_not_wait_until_the_time_of_a_clock_that_was_ahead(wired: Wired) -> None:
     """Some were never tried while the clock was ahead, others have failed."""
     refused, waiting, early, late = (an_event() for _ in range(4))
-    async with wired.publisher.begin() as work:
-        await work.announce(early)
+    async with wired.publisher.begin() as tx:
+        await tx.publish(early)
     wired.not_yet.add(early.request_id)
     await wired.move()
     wired.not_yet.clear()
-    async with wired.publisher.begin() as work:
-        await work.announce(refused)
+    async with wired.publisher.begin() as tx:
+        await tx.publish(refused)
     nobody = Relay(wired.publisher, MemoryBus(), has_consumer=lambda _type: True)
     assert await nobody.publish_waiting() == 0
-    async with wired.publisher.begin() as work:
-        await work.announce(waiting)
+    async with wired.publisher.begin() as tx:
+        await tx.publish(waiting)
     for database in (wired.publisher, wired.listener):
         await written_ahead(database)
-    async with keeping(wired.relay.run, wired.handler.run):
-        async with wired.publisher.begin() as work:
-            await work.announce(late)
+    async with supervised(wired.relay.run, wired.handler.run):
+        async with wired.publisher.begin() as tx:
+            await tx.publish(late)
 
         async def all_are_handled() -> bool:
             return list((await wired.statuses()).values()) == ["done"] * 4
@@ -183,15 +183,15 @@ async def test_events_do_not_wait_until_the_time_of_a_clock_that_was_ahead(wired
 
 async def test_missing_events_are_requested_although_the_clock_was_ahead(wired: Wired) -> None:
     """They had been requested before the clock was set right. The answer did not arrive."""
-    async with wired.publisher.begin() as work:
-        [_lost, later] = await work.announce(*[an_event("one")] * 2)
+    async with wired.publisher.begin() as tx:
+        [_lost, later] = await tx.publish(*[an_event("one")] * 2)
     await wired.ingestor.ingest([later.to_json()])
 
     async def request(gap: timedelta) -> tuple[bool, int]:
-        async with wired.listener.begin() as work:
-            due_at = await next_gap(work, gap)
-            count = await request_missing_events(work, "cases", NotificationsReplayRequested, gap)
-            return due_at is not None and due_at <= work.now, count
+        async with wired.listener.begin() as tx:
+            due_at = await next_gap(tx, gap)
+            count = await request_missing_events(tx, "cases", NotificationsReplayRequested, gap)
+            return due_at is not None and due_at <= tx.now, count
 
     minute = timedelta(minutes=1)
     assert await request(timedelta(0)) == (True, 1)

@@ -15,11 +15,11 @@ from shared import logs
 from shared.contracts.amendments import RollRequested
 from shared.contracts.base import envelope
 from shared.db.event_tables import incoming_events
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Role
 from shared.kernel.errors import Conflict
 from shared.kernel.ids import new_id
-from shared.messaging.handler import Handler, each
+from shared.messaging.handler import EventDispatcher, each
 from shared.messaging.ingestor import Ingestor
 from shared.messaging.memory import MemoryBus
 from shared.service import Part
@@ -30,7 +30,7 @@ from tests.support.suite import SUITE, RunningApp, running
 
 @pytest.fixture
 async def app(postgres: TestPostgres) -> AsyncIterator[RunningApp]:
-    url = await asyncio.to_thread(postgres.floor)
+    url = await asyncio.to_thread(postgres.new_database)
     service = replace(
         membership(MembershipSettings(database_url=SecretStr(url)), SUITE), timers=(), gauges={}
     )
@@ -45,21 +45,21 @@ class Listener:
         self._app = app
         self.refuses = True
         self.origins: list[str | None] = []
-        self._handler = Handler(app.database, {RollRequested: [each(self._react)]})
+        self._handler = EventDispatcher(app.database, {RollRequested: [each(self._handle)]})
         self._ingestor = Ingestor(app.database, self._handler)
 
-    async def _react(self, _work: Work, _event: RollRequested) -> None:
+    async def _handle(self, _tx: Transaction, _event: RollRequested) -> None:
         if self.refuses:
             raise Conflict
         self.origins.append(logs.request_id.get())
 
     async def receive(self, aggregate: str, sequence: int) -> str:
-        async with self._app.database.begin() as work:
+        async with self._app.database.begin() as tx:
             event = envelope(
                 an_event(aggregate),
                 id=new_id("evt"),
                 sequence=sequence,
-                time=work.now,
+                time=tx.now,
                 requestid="req-7",
             )
         await self._ingestor.ingest([event.to_json()])
@@ -94,8 +94,8 @@ async def test_refused_event_is_listed_and_can_be_retried(
 async def test_discarding_a_dead_event_unblocks_its_aggregate(app: RunningApp) -> None:
     operator, listener = app.as_("operator", Role.OPERATOR), Listener(app)
     dead = await listener.receive("app_1", 1)
-    async with app.database.begin() as work:
-        await work.run(text("UPDATE incoming_events SET status = 'dead'"))
+    async with app.database.begin() as tx:
+        await tx.run(text("UPDATE incoming_events SET status = 'dead'"))
     listener.refuses = False
     next_event = await listener.receive("app_1", 2)
     await listener.handle()
@@ -113,8 +113,8 @@ async def test_a_failed_event_can_be_retried_before_its_next_attempt(app: Runnin
         UPDATE incoming_events
         SET attempts = 6, last_error = 'LookupError', next_attempt_at = now() + interval '1 hour'
     """
-    async with app.database.begin() as work:
-        await work.run(text(later))
+    async with app.database.begin() as tx:
+        await tx.run(text(later))
     listener.refuses = False
     await listener.handle()
     assert await _status(app, event_id) == "pending"
@@ -136,8 +136,8 @@ async def test_handled_event_can_be_neither_retried_nor_discarded(app: RunningAp
 
 async def test_unpublished_events_are_listed(app: RunningApp) -> None:
     operator = app.as_("operator", Role.OPERATOR)
-    async with app.database.begin() as work:
-        await work.announce(an_event("app_9"))
+    async with app.database.begin() as tx:
+        await tx.publish(an_event("app_9"))
     page = await operator.get("/operations/membership/outgoing-events")
     assert [(e["aggregate_id"], e["sequence"]) for e in page["items"]] == [("app_9", 1)]
 
@@ -150,9 +150,9 @@ async def test_messages_that_were_put_aside_can_be_listed_retried_and_discarded(
     at = datetime(2026, 3, 10, tzinfo=UTC)
     event = envelope(an_event("app_1"), id=new_id("evt"), sequence=1, time=at)
     unstorable = event.model_copy(update={"id": new_id("evt"), "sequence": "9" * 12})
-    async with app.database.begin() as work:
-        good = await put_aside(work, event.to_json())
-        kept = [await put_aside(work, body) for body in (b"no event", unstorable.to_json())]
+    async with app.database.begin() as tx:
+        good = await put_aside(tx, event.to_json())
+        kept = [await put_aside(tx, body) for body in (b"no event", unstorable.to_json())]
     path = "/operations/membership/poison-messages"
     page = await operator.get(path)
     assert {item["id"] for item in page["items"]} == {good, *kept}
@@ -168,8 +168,8 @@ async def test_messages_that_were_put_aside_can_be_listed_retried_and_discarded(
 
 
 async def _status(app: RunningApp, event_id: str) -> str:
-    async with app.database.begin() as work:
-        status = await work.value(
+    async with app.database.begin() as tx:
+        status = await tx.value(
             select(incoming_events.c.status).where(incoming_events.c.event_id == event_id)
         )
     return str(status)

@@ -1,4 +1,4 @@
-"""An earlier release keeps the events that it does not understand, for a later one that has reactions to them."""
+"""An earlier release keeps the events that it does not understand, for a later one that has handlers for them."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
@@ -19,12 +19,12 @@ from shared.db.event_tables import incoming_events
 from shared.db.retention import delete_old_rows
 from shared.db.roster import watermark
 from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.ids import new_id
-from shared.messaging.handler import Handler, Reaction, Reactions, each
+from shared.messaging.handler import EventDispatcher, EventHandler, EventHandlers, each
 from shared.messaging.ingestor import PROMPT, Ingestor
 from shared.messaging.memory import MemoryBus
-from shared.messaging.unknown_events import FIRST_TYPES, KeptEvents
+from shared.messaging.unknown_events import FIRST_TYPES, UnknownEvents
 from shared.service import Part
 from tests.support.events import a_numbered_event, an_event
 from tests.support.eventually import eventually
@@ -55,15 +55,15 @@ class Release:
 
     def __init__(self, database: Database, *events: type[Event]) -> None:
         self.database = database
-        self._use({event: [each(self._react)] for event in events})
+        self._use({event: [each(self._handle)] for event in events})
 
-    def _use(self, reactions: Reactions) -> None:
-        self.handler = Handler(self.database, reactions)
+    def _use(self, handlers: EventHandlers) -> None:
+        self.handler = EventDispatcher(self.database, handlers)
         self.ingestor = Ingestor(self.database, self.handler)
-        self.kept = KeptEvents(self.database, reactions)
+        self.kept = UnknownEvents(self.database, handlers)
 
-    async def _react(self, work: Work, event: BulletinPublished | BulletinPraised) -> None:
-        await work.run(text("INSERT INTO effects VALUES (:n)"), n=getattr(event, "number", 0))
+    async def _handle(self, tx: Transaction, event: BulletinPublished | BulletinPraised) -> None:
+        await tx.run(text("INSERT INTO effects VALUES (:n)"), n=getattr(event, "number", 0))
 
     async def receive(self, *events: Envelope, is_prompt: bool = True) -> None:
         bodies = [event.to_json() for event in events]
@@ -81,8 +81,8 @@ class Release:
         return count
 
     async def effects(self) -> Sequence[int]:
-        async with self.database.begin() as work:
-            rows = await work.rows(text("SELECT number FROM effects ORDER BY n"))
+        async with self.database.begin() as tx:
+            rows = await tx.rows(text("SELECT number FROM effects ORDER BY n"))
             return [row.number for row in rows]
 
 
@@ -91,14 +91,14 @@ class Rostering(Release):
 
     def __init__(self, database: Database, *events: type[RegisterChange]) -> None:
         super().__init__(database)
-        self._use({event: [Reaction(enter_changes, at_once=True)] for event in events})
+        self._use({event: [EventHandler(enter_changes, at_once=True)] for event in events})
 
 
 @pytest.fixture
-async def database(floor: Callable[[], Awaitable[Database]]) -> Database:
-    database = await floor()
-    async with database.begin() as work:
-        await work.run(text("CREATE TABLE effects (number integer, n serial)"))
+async def database(new_database: Callable[[], Awaitable[Database]]) -> Database:
+    database = await new_database()
+    async with database.begin() as tx:
+        await tx.run(text("CREATE TABLE effects (number integer, n serial)"))
     return database
 
 
@@ -117,8 +117,8 @@ def of_two_releases(aggregate: str) -> list[Envelope]:
 
 
 async def statuses(database: Database) -> set[str]:
-    async with database.begin() as work:
-        return {row.status for row in await work.rows(select(incoming_events))}
+    async with database.begin() as tx:
+        return {row.status for row in await tx.rows(select(incoming_events))}
 
 
 @pytest.mark.parametrize("is_prompt", [True, False])
@@ -202,8 +202,8 @@ async def test_what_the_first_releases_settled_is_handled_again_if_it_can_be_new
     database: Database,
 ) -> None:
     await Release(database, BulletinPublished).receive(*of_two_releases(new_id("bul")))
-    async with database.begin() as work:  # they do not know this column
-        await work.run(text("UPDATE incoming_events SET is_understood = NULL"))
+    async with database.begin() as tx:  # they do not know this column
+        await tx.run(text("UPDATE incoming_events SET is_understood = NULL"))
     later = Release(database, BulletinPublished, BulletinPraised)
     assert BulletinPublished.type in FIRST_TYPES
     assert await later.start() == 2
@@ -220,21 +220,21 @@ async def test_the_roster_goes_on_when_a_release_knows_all_changes_again(
     register.accede()
     earlier = Rostering(database, *ROSTER_EVENTS)
     await earlier.receive(*register.announced(register.changes))
-    async with database.begin() as work:
-        assert (await watermark(work)).version == 1
+    async with database.begin() as tx:
+        assert (await watermark(tx)).version == 1
     await Rostering(database, *ROSTER_EVENTS, MemberPraised).start()
-    async with database.begin() as work:
-        assert (await watermark(work)).version == 3
+    async with database.begin() as tx:
+        assert (await watermark(tx)).version == 3
 
 
 async def test_a_kept_event_is_deleted_as_late_as_all_others(database: Database) -> None:
     await Release(database, BulletinPublished).receive(*of_two_releases(new_id("bul")))
     for days, left in ((399, 4), (2, 0)):
-        async with database.begin() as work:
+        async with database.begin() as tx:
             aged = f"UPDATE incoming_events SET handled_at = handled_at - interval '{days} days'"
-            await work.run(text(aged))
-            await delete_old_rows(work)
-            assert len(await work.rows(select(incoming_events))) == left
+            await tx.run(text(aged))
+            await delete_old_rows(tx)
+            assert len(await tx.rows(select(incoming_events))) == left
 
 
 async def test_events_that_only_a_later_release_knows_are_published(
@@ -245,11 +245,11 @@ async def test_events_that_only_a_later_release_knows_are_published(
     listening = asyncio.create_task(
         bus.consume("listener", ["membership.bulletin.#"], listener.ingestor)
     )
-    url = SecretStr(await asyncio.to_thread(postgres.floor))
+    url = SecretStr(await asyncio.to_thread(postgres.new_database))
     earlier = replace(membership(MembershipSettings(database_url=url), SUITE), timers=(), gauges={})
     async with running(earlier, bus, parts=[Part.RELAY]) as app:
-        async with app.database.begin() as work:
-            await work.announce(
+        async with app.database.begin() as tx:
+            await tx.publish(
                 BulletinPraised(bulletin_id=new_id("bul"), number=2),
                 a_numbered_event(new_id("bul"), 1),
             )

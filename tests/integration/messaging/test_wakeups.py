@@ -13,8 +13,8 @@ from sqlalchemy import text
 from shared.db import wakeups
 from shared.db.database import Database
 from shared.db.wakeups import Alarm, Topic
-from tests.support.keeping import keeping
 from tests.support.postgres import ZONE, TestPostgres, read_value
+from tests.support.supervised import supervised
 
 pytestmark = pytest.mark.slow
 
@@ -41,19 +41,19 @@ def impatient(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture
-async def processes(floor: Callable[[], Awaitable[Database]]) -> AsyncIterator[Processes]:
-    answering = await floor()
+async def processes(new_database: Callable[[], Awaitable[Database]]) -> AsyncIterator[Processes]:
+    answering = await new_database()
     relaying = Database(answering.engine.url.render_as_string(hide_password=False), zone=ZONE)
     processes = Processes(answering, relaying)
     listen = partial(relaying.wakeups.listen, {Topic.OUTGOING_EVENTS})
-    async with keeping(answering.wakeups.notify_other_processes, listen):
+    async with supervised(answering.wakeups.notify_other_processes, listen):
         yield processes
     await relaying.close()
 
 
 async def commit_something(database: Database) -> None:
-    async with database.begin() as work:
-        work.wakes.add(Topic.OUTGOING_EVENTS)
+    async with database.begin() as tx:
+        tx.wakes.add(Topic.OUTGOING_EVENTS)
 
 
 async def nothing_due() -> None:
@@ -91,8 +91,8 @@ async def test_one_commit_wakes_all_workers_for_its_topic(processes: Processes) 
 
 async def test_wakeups_resume_after_a_lost_connection(processes: Processes) -> None:
     await woken(processes.relay)
-    async with processes.answering.begin() as work:
-        await work.run(text(f"SELECT pg_terminate_backend(pid) {LISTENERS}"))
+    async with processes.answering.begin() as tx:
+        await tx.run(text(f"SELECT pg_terminate_backend(pid) {LISTENERS}"))
     await woken(processes.relay)
     await commit_something(processes.answering)
     await woken(processes.relay)
@@ -127,8 +127,8 @@ async def test_wakeup_that_could_not_be_sent_is_sent_later(
 async def test_rollback_does_not_wake_the_relay(processes: Processes) -> None:
     await woken(processes.relay)
     with pytest.raises(ZeroDivisionError):
-        async with processes.answering.begin() as work:
-            work.wakes.add(Topic.OUTGOING_EVENTS)
+        async with processes.answering.begin() as tx:
+            tx.wakes.add(Topic.OUTGOING_EVENTS)
             raise ZeroDivisionError
     waiting = asyncio.create_task(woken(processes.relay))
     assert not (await asyncio.wait([waiting], timeout=0.2))[0]

@@ -34,8 +34,8 @@ async def test_after_an_outage_each_member_has_each_notice_once_and_in_order(
     """500 bulletins are published during the hour. The broker gets every tenth one twice."""
     await fresh_topology(rabbit.url, ["notifications"])
     async with running(service, RabbitBus(rabbit.url)) as app:
-        async with app.database.begin() as work:
-            register = MadeUpRegister(work.now)
+        async with app.database.begin() as tx:
+            register = MadeUpRegister(tx.now)
         units = [register.accede() for _ in range(3)]
         for unit in units:
             register.appoint(unit, Subject(ISSUER, unit), Scope.CIRCULARS)
@@ -56,8 +56,8 @@ async def test_after_an_outage_each_member_has_each_notice_once_and_in_order(
     await bus.close()
 
     async with running(service, RabbitBus(rabbit.url)) as app:
-        async with app.database.begin() as work:
-            await work.run(text(ADVANCE), by=timedelta(hours=1))
+        async with app.database.begin() as tx:
+            await tx.run(text(ADVANCE), by=timedelta(hours=1))
         for unit in units:
             member = app.as_(unit, member=unit)
             await eventually(partial(_has_all, member))
@@ -76,8 +76,8 @@ async def _publish(bus: RabbitBus, envelopes: Sequence[Envelope]) -> bool:
 
 
 async def _reaches(app: RunningApp, version: int) -> bool:
-    async with app.database.begin() as work:
-        return bool(await work.value(text("SELECT watermark FROM roster_state")) == version)
+    async with app.database.begin() as tx:
+        return bool(await tx.value(text("SELECT watermark FROM roster_state")) == version)
 
 
 async def _has_all(member: Caller) -> bool:

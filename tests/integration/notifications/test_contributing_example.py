@@ -8,7 +8,7 @@ import pytest
 from fastapi import APIRouter, Depends
 
 from shared.http.access import PUBLIC_ACCESS, SIGNED_IN
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service, create_app
@@ -47,7 +47,7 @@ async def test_the_routes_of_the_guide_work(office: Office, service: Service) ->
 
 @pytest.mark.parametrize("rules", [[], [SIGNED_IN, PUBLIC_ACCESS]], ids=["none", "two"])
 def test_a_route_needs_exactly_one_access_rule(rules: list[Any]) -> None:
-    router = APIRouter(prefix="/v1/things", route_class=WorkRoute)
+    router = APIRouter(prefix="/v1/things", route_class=ServiceRoute)
     with pytest.raises(TypeError, match=f"/v1/things has {len(rules)} access rules"):
         router.get("", dependencies=[Depends(rule) for rule in rules])(nothing)
 
@@ -55,5 +55,5 @@ def test_a_route_needs_exactly_one_access_rule(rules: list[Any]) -> None:
 def test_a_service_does_not_start_with_a_route_that_verifies_no_token(service: Service) -> None:
     router = APIRouter(prefix="/v1/things", dependencies=[Depends(SIGNED_IN)])
     router.get("")(nothing)
-    with pytest.raises(TypeError, match="/v1/things needs route_class=WorkRoute"):
+    with pytest.raises(TypeError, match="/v1/things needs route_class=ServiceRoute"):
         create_app(replace(service, routers=[router]), MemoryBus())

@@ -16,7 +16,7 @@ def _in_envelope(office: Office, event: Event, sequence: int = 1) -> Envelope:
 
 
 async def _deliver(office: Office, *envelopes: Envelope) -> None:
-    await hear(office.database, office.service.reactions, envelopes)
+    await hear(office.database, office.service.handlers, envelopes)
 
 
 async def test_a_bulletin_and_its_register_changes_can_arrive_in_one_batch(office: Office) -> None:
@@ -47,8 +47,8 @@ async def test_the_rulebook_sets_the_acknowledgement_deadline(office: Office) ->
     await _deliver(office, _in_envelope(office, in_force))
     await office.issue(acknowledgement_required=True)
     (item,) = await office.inbox(unit)
-    async with office.database.begin() as work:
-        last_day = work.today + timedelta(days=3)
+    async with office.database.begin() as tx:
+        last_day = tx.today + timedelta(days=3)
     assert item["acknowledge_by"] == {
         "on": last_day.isoformat(),
         "rule": "circular.acknowledgement_term",

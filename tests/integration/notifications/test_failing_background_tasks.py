@@ -78,14 +78,14 @@ async def test_a_part_that_fails_is_started_again_and_seen_but_the_api_stays_in_
         async def is_failing() -> bool:
             return await readiness(app) == (status, "stopped")
 
-        async def is_mended() -> bool:
+        async def is_fixed() -> bool:
             return postman.is_working and await readiness(app) == (200, "ok")
 
         await eventually(is_failing)
         assert (await failures(app))["postman"] > 2
         assert "the letterbox is closed" in caplog.text
         postman.is_open = True
-        await eventually(is_mended)
+        await eventually(is_fixed)
     assert postman.has_finished
 
 
@@ -133,7 +133,7 @@ async def test_every_part_counts_its_failures_while_the_database_is_away(
         await eventually(all_have_failed)
         await read_value(server, text(f"ALTER DATABASE {name} ALLOW_CONNECTIONS true"))
 
-        async def is_mended() -> bool:
+        async def is_fixed() -> bool:
             return await readiness(app) == (200, "ok")
 
-        await eventually(is_mended)
+        await eventually(is_fixed)

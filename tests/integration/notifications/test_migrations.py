@@ -50,10 +50,8 @@ async def test_a_migrated_service_is_ready(office: Office) -> None:
 async def test_a_service_is_ready_with_the_schema_of_a_later_release_but_not_of_an_earlier_one(
     office: Office, revision: str, status: int
 ) -> None:
-    async with office.database.begin() as work:
-        await work.run(
-            text("UPDATE alembic_version SET version_num = :revision"), revision=revision
-        )
+    async with office.database.begin() as tx:
+        await tx.run(text("UPDATE alembic_version SET version_num = :revision"), revision=revision)
     await office.app.public.get("/readyz", expect=status)
 
 
@@ -72,13 +70,13 @@ async def test_what_the_first_release_settled_without_a_reaction_is_found(office
     await office.execute(
         "INSERT INTO letters (id, address, texts, link, settled_at) VALUES ('evt_1', '', '[]', '', clock_timestamp())"
     )
-    await hear(database, service.reactions, [told])
+    await hear(database, service.handlers, [told])
     await hear(database, {}, missed)
     url = service.settings.database_url.get_secret_value()
     await asyncio.to_thread(downgrade, url, service.migrations, "0016")
     await asyncio.to_thread(upgrade, url, service.migrations)
-    async with database.begin() as work:
-        rows = await work.rows(
+    async with database.begin() as tx:
+        rows = await tx.rows(
             select(incoming_events.c.event_id).where(incoming_events.c.is_understood.is_(False))
         )
     assert {row.event_id for row in rows} == {event.id for event in missed}

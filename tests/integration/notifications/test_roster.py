@@ -103,30 +103,30 @@ def deliveries(draw: st.DrawFn) -> tuple[list[RegisterChange], list[list[Registe
 
 
 async def _enter(database: Database, batch: Sequence[RegisterChange]) -> Watermark:
-    async with database.begin() as work:
-        await enter_changes(work, batch)
-        return await watermark(work)
+    async with database.begin() as tx:
+        await enter_changes(tx, batch)
+        return await watermark(tx)
 
 
 async def _content(database: Database) -> dict[str, list[tuple[Any, ...]]]:
-    async with database.begin() as work:
-        known = await watermark(work)
+    async with database.begin() as tx:
+        known = await watermark(tx)
         content: dict[str, list[tuple[Any, ...]]] = {"state": [(known.version, known.head)]}
         for table in (*HISTORY, roster_arrivals):
-            content[table.name] = sorted(map(tuple, await work.rows(select(table))), key=repr)
+            content[table.name] = sorted(map(tuple, await tx.rows(select(table))), key=repr)
     return content
 
 
 async def _emptied(database: Database) -> Database:
-    async with database.begin() as work:
-        await work.run(text(f"TRUNCATE {', '.join(metadata.tables)}"))
+    async with database.begin() as tx:
+        await tx.run(text(f"TRUNCATE {', '.join(metadata.tables)}"))
     return database
 
 
 @pytest.fixture
-async def pair(floor: Callable[[], Awaitable[Database]]) -> tuple[Database, Database]:
+async def pair(new_database: Callable[[], Awaitable[Database]]) -> tuple[Database, Database]:
     """Two databases, one for changes in order and one for changes in the order of delivery."""
-    return await floor(), await floor()
+    return await new_database(), await new_database()
 
 
 @settings(max_examples=25, deadline=None, suppress_health_check=list(HealthCheck))
@@ -205,8 +205,8 @@ async def test_the_roster_records_the_day_of_accession(pair: tuple[Database, Dat
     register = MadeUpRegister(START)
     register.accede()
     await _enter(database, register.changes)
-    async with database.begin() as work:
-        assert await work.value(select(roster_periods.c.opened_on)) == date(2026, 3, 10)
+    async with database.begin() as tx:
+        assert await tx.value(select(roster_periods.c.opened_on)) == date(2026, 3, 10)
 
 
 async def test_a_corrected_day_of_accession_opens_no_second_membership(
@@ -221,8 +221,8 @@ async def test_a_corrected_day_of_accession_opens_no_second_membership(
     for change in register.changes:
         await _enter(apart, [change])
     for database in pair:
-        async with database.begin() as work:
-            (period,) = await work.rows(select(roster_periods))
+        async with database.begin() as tx:
+            (period,) = await tx.rows(select(roster_periods))
         assert (period.opened_on, period.left_version) == (date(2005, 3, 9), None)
 
 
@@ -267,15 +267,15 @@ async def test_register_events_in_random_order_build_the_same_roster(
     announced = office.register.announced(history) * 2
     random.Random(19).shuffle(announced)
     for start in range(0, len(announced), 7):
-        await hear(office.database, office.service.reactions, announced[start : start + 7])
+        await hear(office.database, office.service.handlers, announced[start : start + 7])
     in_order, _ = pair
     await _enter(in_order, history)
     assert await _content(office.database) == await _content(in_order)
 
 
 async def _requests(office: Office) -> list[tuple[int, str, str]]:
-    async with office.database.begin() as work:
-        rows = await work.rows(
+    async with office.database.begin() as tx:
+        rows = await tx.rows(
             text("SELECT body FROM outgoing_events WHERE type LIKE '%replay%' ORDER BY position")
         )
         asked = [json.loads(row.body)["data"] for row in rows]
@@ -284,8 +284,8 @@ async def _requests(office: Office) -> list[tuple[int, str, str]]:
 
 async def _age(office: Office, *, seconds: int) -> None:
     """Move the stored times into the past. They are machine time, which the test clock does not change."""
-    async with office.database.begin() as work:
+    async with office.database.begin() as tx:
         for column in ("roster_arrivals SET received_at", "incoming_aggregates SET asked_at"):
-            await work.run(
+            await tx.run(
                 text(f"UPDATE {column} = clock_timestamp() - make_interval(secs => {seconds})")
             )

@@ -28,8 +28,8 @@ async def all_parts(service: Service) -> AsyncIterator[Running]:
     """The service with its API, relay, consumer, timers and workers."""
     bus = MemoryBus()
     async with running(service, bus) as app:
-        async with app.database.begin() as work:
-            now = work.now
+        async with app.database.begin() as tx:
+            now = tx.now
         yield Running(app, bus, MadeUpRegister(now))
 
 
@@ -68,11 +68,11 @@ async def test_circular_is_issued_on_time_by_another_process(service: Service) -
         running(service, MemoryBus(), parts={Part.API}) as app,
         running(service, MemoryBus(), parts=background),
     ):
-        async with app.database.begin() as work:
-            issue_at = work.now + timedelta(seconds=2)
-            register = MadeUpRegister(work.now)
+        async with app.database.begin() as tx:
+            issue_at = tx.now + timedelta(seconds=2)
+            register = MadeUpRegister(tx.now)
             register.accede()
-            await enter_changes(work, register.changes)
+            await enter_changes(tx, register.changes)
         secretary = app.as_("secretary", Role.SECRETARY)
         draft = await secretary.post("/v1/circulars", a_circular(audience=TO_ALL), expect=201)
         path = f"/v1/circulars/{draft['id']}"
@@ -134,7 +134,7 @@ def _bodies(operation: dict[str, Any]) -> list[str]:
 
 
 async def test_the_service_handles_exactly_these_events(service: Service) -> None:
-    assert {event.type for event in service.reactions} == {
+    assert {event.type for event in service.handlers} == {
         "membership.member.acceded.v1",
         "membership.member.ended.v1",
         "membership.member.ending_announced.v1",

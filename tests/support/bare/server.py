@@ -163,11 +163,13 @@ class BareServer:
 
     def client(self, **options: Any) -> httpx.AsyncClient:
         """A client for ``https://HOST``, which checks the certificate. ``options``: those of httpx."""
-        door = self._folder / "https"
-        if not door.exists():
-            with socket.create_server(str(door), family=socket.AF_UNIX, backlog=1024) as listener:
+        admission = self._folder / "https"
+        if not admission.exists():
+            with socket.create_server(
+                str(admission), family=socket.AF_UNIX, backlog=1024
+            ) as listener:
                 self._machine.forward(listener, 443)
-        transport = httpx.AsyncHTTPTransport(uds=str(door), verify=self.authority.trusting())
+        transport = httpx.AsyncHTTPTransport(uds=str(admission), verify=self.authority.trusting())
         usual: dict[str, Any] = {"base_url": f"https://{HOST}", "timeout": 60, "trust_env": False}
         return httpx.AsyncClient(transport=transport, **(usual | options))
 

@@ -66,10 +66,10 @@ class Machine:
         assert self._first.stderr
         pid = self._first.stdout.readline().strip()
         if not pid:
-            said = self._first.stderr.read()
+            text = self._first.stderr.read()
             import pytest  # not in the machine, where each `docker` would load it
 
-            pytest.skip(f"needs Linux namespaces, and root or the package uidmap: {said}")
+            pytest.skip(f"needs Linux namespaces, and root or the package uidmap: {text}")
         self._enter = ["nsenter", f"--target={pid}", *namespaces, *([] if is_root else ["--user"])]
         self.root = Path(f"/proc/{pid}/root")
         return self

@@ -6,7 +6,7 @@ from datetime import UTC, date, datetime, timedelta
 from enum import StrEnum
 from typing import Any
 
-from services.cases.docket.domain.acts import NOTHING, Allegation, Finding, Said
+from services.cases.docket.domain.acts import NOTHING, ActionInput, Allegation, Finding
 from services.cases.docket.domain.lifecycle import Action, Capacity, Procedure
 from services.cases.docket.domain.matter import Deadline, Entry, Matter, Participant
 from services.cases.docket.domain.rules import Act
@@ -44,15 +44,17 @@ def a_matter(
     )
 
 
-def an_entry(action: Action, said: Said = NOTHING, by: str | Subject | None = None) -> Entry[Any]:
+def an_entry(
+    action: Action, payload: ActionInput = NOTHING, by: str | Subject | None = None
+) -> Entry[Any]:
     """An entry by a unit, by an officer or by the service."""
     unit = by if isinstance(by, str) else None
-    return Entry(0, action, NOW, said, by if isinstance(by, Subject) else None, unit)
+    return Entry(0, action, NOW, payload, by if isinstance(by, Subject) else None, unit)
 
 
-def an_act(action: Action, said: Said = NOTHING, by: str | None = None) -> Act[Any]:
+def an_act(action: Action, payload: ActionInput = NOTHING, by: str | None = None) -> Act[Any]:
     """An action requested at ``NOW``, by a unit or by an officer who had no part in the matter."""
-    return Act(action, said, NOW, TODAY, DECIDER, by)
+    return Act(action, payload, NOW, TODAY, DECIDER, by)
 
 
 def a_deadline(rule: str, days: int, **changes: Any) -> Deadline:

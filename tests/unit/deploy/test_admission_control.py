@@ -9,8 +9,8 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.types import Receive, Scope, Send
 
-from deploy.whole.door import MOST_OPEN, Door, visitor_of
-from deploy.whole.places import MOST_WAITING, Busy, Places
+from deploy.whole.admission import MOST_OPEN, AdmissionControl, visitor_of
+from deploy.whole.slots import MOST_WAITING, Busy, Slots
 from shared.http.server.framing import MOST_BYTES, SMALL
 
 PERSON = {"Accept": "text/html"}
@@ -28,8 +28,8 @@ class Office:
         await Response()(scope, receive, send)
 
 
-def visitor(door: Door, address: str = "198.18.0.1") -> httpx.AsyncClient:
-    transport = httpx.ASGITransport(door, client=(address, 1))
+def visitor(admission: AdmissionControl, address: str = "198.18.0.1") -> httpx.AsyncClient:
+    transport = httpx.ASGITransport(admission, client=(address, 1))
     return httpx.AsyncClient(transport=transport, base_url="http://x.test")
 
 
@@ -71,7 +71,7 @@ async def test_a_body_arrives_whole_and_its_place_is_free_again(size: int) -> No
             yield b"x" * size
 
     office = Office()
-    http = visitor(Door(office, Places(1, patience=0, lease=LONG)))
+    http = visitor(AdmissionControl(office, Slots(1, patience=0, lease=LONG)))
     for _ in range(2):
         assert (await http.post("/", content=pieces())).status_code == 200
     assert office.got == [4 * size] * 2
@@ -80,7 +80,7 @@ async def test_a_body_arrives_whole_and_its_place_is_free_again(size: int) -> No
 @pytest.mark.parametrize("size", [10, 2 * SMALL])
 async def test_a_body_that_stops_is_refused_and_nothing_is_done(size: int) -> None:
     office = Office()
-    http = visitor(Door(office, body_seconds=0.01))
+    http = visitor(AdmissionControl(office, body_seconds=0.01))
     answer = await http.post("/", content=stalling(size), headers=PERSON)
     assert (answer.status_code, office.got) == (408, [])
     assert "Nothing was sent." in answer.text
@@ -88,28 +88,28 @@ async def test_a_body_that_stops_is_refused_and_nothing_is_done(size: int) -> No
 
 async def test_too_large_a_body_is_refused_whether_or_not_it_says_its_size() -> None:
     office = Office()
-    http = visitor(Door(office))
+    http = visitor(AdmissionControl(office))
 
     async def endless() -> AsyncIterator[bytes]:
         while True:
             yield b"x" * 1024**2
 
-    said = await http.post("/", content=stalling(1), headers={"Content-Length": f"{MOST_BYTES}1"})
-    assert said.json() == {"type": "about:blank", "title": "Content Too Large", "status": 413}
+    text = await http.post("/", content=stalling(1), headers={"Content-Length": f"{MOST_BYTES}1"})
+    assert text.json() == {"type": "about:blank", "title": "Content Too Large", "status": 413}
     unsaid = await http.post("/", content=endless(), headers=PERSON)
     assert (unsaid.status_code, office.got) == (413, [])
     assert "choose a smaller file" in unsaid.text
 
 
 async def test_slow_uploads_have_no_place_and_one_visitor_cannot_open_ever_more() -> None:
-    door = Door(Office(), Places(1, patience=0, lease=LONG), body_seconds=LONG)
-    http, uploads = visitor(door), []
+    admission = AdmissionControl(Office(), Slots(1, patience=0, lease=LONG), body_seconds=LONG)
+    http, uploads = visitor(admission), []
     for _ in range(MOST_OPEN):
         reached = asyncio.Event()
         uploads.append(asyncio.ensure_future(http.post("/", content=stalling(2 * SMALL, reached))))
         await reached.wait()
     assert (await http.get("/")).status_code == 429
-    assert (await visitor(door, "198.18.0.2").get("/")).status_code == 200
+    assert (await visitor(admission, "198.18.0.2").get("/")).status_code == 200
     for upload in uploads:
         upload.cancel()
     await asyncio.wait(uploads)
@@ -117,15 +117,15 @@ async def test_slow_uploads_have_no_place_and_one_visitor_cannot_open_ever_more(
 
 
 async def test_a_flood_is_stopped(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("deploy.whole.door.REQUESTS", (2, LONG))
-    http = visitor(Door(Office()))
+    monkeypatch.setattr("deploy.whole.admission.REQUESTS", (2, LONG))
+    http = visitor(AdmissionControl(Office()))
     assert [(await http.get("/")).status_code for _ in range(3)] == [200, 200, 429]
 
 
 async def test_without_a_place_a_form_is_not_sent_and_health_checks_are_answered() -> None:
-    office, places = Office(), Places(1, patience=0, lease=LONG)
-    http = visitor(Door(office, places))
-    taken = await places.take("another")
+    office, slots = Office(), Slots(1, patience=0, lease=LONG)
+    http = visitor(AdmissionControl(office, slots))
+    taken = await slots.take("another")
     answer = await http.post("/", data={"a": "b"}, headers=PERSON)
     assert (answer.status_code, office.got) == (503, [])
     assert "您填写的内容没有提交" in answer.text
@@ -136,33 +136,33 @@ async def test_without_a_place_a_form_is_not_sent_and_health_checks_are_answered
 
 
 async def test_visitors_take_turns() -> None:
-    places, served = Places(1, patience=LONG, lease=LONG), []
+    slots, served = Slots(1, patience=LONG, lease=LONG), []
 
     async def visit(name: str) -> None:
-        place = await places.take(name)
+        slot = await slots.take(name)
         served.append(name)
         await asyncio.sleep(0)
-        place.leave()
+        slot.leave()
 
     await asyncio.gather(*map(visit, "aaaabc"))
     assert "".join(served) == "aabcaa"
 
 
 async def test_a_full_line_refuses_at_once_and_who_gives_up_takes_no_place_along() -> None:
-    places = Places(1, patience=LONG, lease=LONG)
-    taken = await places.take("first")
-    line = [asyncio.ensure_future(places.take(str(number))) for number in range(MOST_WAITING)]
+    slots = Slots(1, patience=LONG, lease=LONG)
+    taken = await slots.take("first")
+    line = [asyncio.ensure_future(slots.take(str(number))) for number in range(MOST_WAITING)]
     await asyncio.sleep(0)
     with pytest.raises(Busy):
-        await places.take("late")
+        await slots.take("late")
     taken.leave()
     for waiting in line:
         waiting.cancel()
     await asyncio.wait(line)
-    (await places.take("late")).leave()
+    (await slots.take("late")).leave()
 
 
 async def test_a_request_that_hangs_loses_its_place() -> None:
-    places = Places(1, patience=LONG, lease=0.01)
-    await places.take("hangs")
-    (await places.take("next")).leave()
+    slots = Slots(1, patience=LONG, lease=0.01)
+    await slots.take("hangs")
+    (await slots.take("next")).leave()

@@ -160,7 +160,7 @@ def test_a_proof_without_one_of_its_lines_is_refused() -> None:
 
 
 @pytest.mark.parametrize(
-    ("old", "new", "fault"),
+    ("old", "new", "error"),
     [
         ("index 0", "index 2", "entry 2 is not among the first 2"),
         ("index 0", "index 1", "the entry is not in the log"),
@@ -174,10 +174,10 @@ def test_a_proof_without_one_of_its_lines_is_refused() -> None:
         ("@v1", "@v12", "its lines are in another order"),
     ],
 )
-def test_the_report_names_the_damage(old: str, new: str, fault: str) -> None:
+def test_the_report_names_the_damage(old: str, new: str, error: str) -> None:
     is_proved, lines = run(a_proof().replace(old, new, 1).encode(), BOTH)
     assert not is_proved
-    assert fault in lines[0]
+    assert error in lines[0]
 
 
 def test_a_forged_signature_and_an_absurd_time_are_refused() -> None:

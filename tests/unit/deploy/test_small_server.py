@@ -97,7 +97,7 @@ def test_a_new_server_takes_over_keys_and_officers_but_nothing_of_the_old_machin
     assert not settings.is_same_installation(here, saved)
     assert settings.taken_over(here, saved) == {
         **here,
-        **{name: saved[name] for name in (*settings.DRAWN_KEYS, "GONGYUE_ZONE")},
+        **{name: saved[name] for name in (*settings.GENERATED_KEYS, "GONGYUE_ZONE")},
         "GONGYUE_OFFICERS": "li@a.cn operator registrar, new@a.cn secretary, wang@a.cn mediator",
     }
 
@@ -167,7 +167,7 @@ def test_the_present_operators_are_warned_and_not_those_who_have_left() -> None:
 )
 def test_lines_that_systemd_reads_differently_are_reported(tmp_path, line, is_ambiguous):
     (tmp_path / "env").write_text(f"FIRST='secret'\n\n{line}\nLAST=2\n")
-    found = [str(fault) for fault in checks.of_settings(tmp_path / "env")]
+    found = [str(error) for error in checks.of_settings(tmp_path / "env")]
     assert [("line 3:" in one, "secret" in one) for one in found] == [(True, False)] * is_ambiguous
 
 

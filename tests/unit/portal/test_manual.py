@@ -32,10 +32,10 @@ def test_both_languages_have_the_same_chapters_steps_links_and_pictures() -> Non
 def test_every_quoted_button_is_on_a_page(language: str) -> None:
     files = [*HERE.glob("pages/**/*.html"), *Path("services/signin").glob("*.html")]
     templates = "".join(file.read_text(encoding="utf-8") for file in files)
-    said = {*re.findall(r"(?<=[(, ]')[^'\n]+(?=')", templates)}
-    said |= {text.strip(" ·") for text in re.findall(r">([^<>]+)<", templates)}
+    message = {*re.findall(r"(?<=[(, ]')[^'\n]+(?=')", templates)}
+    message |= {text.strip(" ·") for text in re.findall(r">([^<>]+)<", templates)}
     quoted = re.findall(r"`(.+?)`", manual.source(language))
-    assert [one for one in quoted if not manual.listed_words(one) and one not in said] == []
+    assert [one for one in quoted if not manual.listed_words(one) and one not in message] == []
 
 
 @each_language

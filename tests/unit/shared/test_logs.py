@@ -11,9 +11,9 @@ def test_an_outage_is_logged_in_one_line_and_a_defect_with_its_traceback(
 ) -> None:
     log = logs.get_logger("test")
     with log_to_stderr():
-        for fault in (ConnectionRefusedError("no database"), KeyError("defect")):
+        for error in (ConnectionRefusedError("no database"), KeyError("defect")):
             try:
-                raise fault
+                raise error
             except OSError:
                 log.exception("timer_failed")
                 outage = capsys.readouterr().err

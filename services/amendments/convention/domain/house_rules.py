@@ -9,7 +9,7 @@ from services.amendments.convention.domain.version import Version
 from shared.kernel.pending import Change
 from shared.kernel.provisions import is_within
 from shared.kernel.ratio import Ratio
-from shared.kernel.rulebook import HOLIDAYS, KEEPING, REFERENCE_RULEBOOK, Rulebook
+from shared.kernel.rulebook import HOLIDAYS, REFERENCE_RULEBOOK, RETENTION, Rulebook
 from shared.kernel.terms import Term
 from shared.kernel.text import Text
 
@@ -94,7 +94,7 @@ def _shown(rulebook: Rulebook, key: str) -> Text:
     if key == RULE_OF_TWO or key.startswith(HOLIDAYS):
         is_on = rulebook.has_four_eyes if key == RULE_OF_TWO else value != Term()
         return Text("是", "yes") if is_on else Text("否", "no")
-    if key.startswith(KEEPING) and value == Term():
+    if key.startswith(RETENTION) and value == Term():
         return Text("未设定", "not set")
     if isinstance(value, Ratio):
         share = f"{value.numerator}/{value.denominator}"

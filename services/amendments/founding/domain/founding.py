@@ -15,7 +15,7 @@ from services.amendments.founding.errors import (
 )
 from shared.kernel.actor import Actor, Subject
 from shared.kernel.addresses import is_mail_address
-from shared.kernel.credit_code import fault_of_identifier
+from shared.kernel.credit_code import identifier_error
 from shared.kernel.errors import NotFound
 from shared.kernel.names import problems_of_name
 from shared.kernel.rulebook import Basis, Rulebook
@@ -195,7 +195,7 @@ def begin(text_digest: str, units: Sequence[InitiatingUnit], now: datetime) -> F
 
 def faulty_fields(unit: InitiatingUnit) -> Iterator[str]:
     """The fields of ``unit`` that the register would refuse."""
-    if fault_of_identifier(unit.identifier):
+    if identifier_error(unit.identifier):
         yield "identifier"
     for name in NAMES:
         if any(problems_of_name(str(unit.particulars[name]))):

@@ -8,7 +8,7 @@ from services.amendments.founding.domain.founding import MOST_UNITS, InitiatingU
 from services.amendments.founding.errors import ListNotAcceptable
 from shared.kernel.actor import Issuer
 from shared.kernel.addresses import address_in, is_mail_address
-from shared.kernel.credit_code import fault_of_identifier, normalised
+from shared.kernel.credit_code import identifier_error, normalised
 from shared.kernel.list_columns import known_sectors, meaning_of
 from shared.kernel.list_rows import in_one_line, is_no_unit, repeats
 from shared.kernel.names import comparable, composed
@@ -38,11 +38,11 @@ def listed_units(
             mistakes.append(_mistake("no_unit", line=line))
             continue
         unit = _unit(cells, known, issuer)
-        faults = _faults(cells, unit)
+        errors = _faults(cells, unit)
         if unit.identifier in units:
-            faults.setdefault("identifier", "unit_twice")
+            errors.setdefault("identifier", "unit_twice")
         units[unit.identifier] = unit
-        mistakes += [_mistake(code, line=line, column=name) for name, code in faults.items()]
+        mistakes += [_mistake(code, line=line, column=name) for name, code in errors.items()]
     if mistakes:
         raise ListNotAcceptable(errors=mistakes)
     return list(units.values())
@@ -81,7 +81,7 @@ def _by_column(table: str) -> Iterator[tuple[int, dict[str, str] | None]]:
             wrong += [_mistake("column_twice", column=n) for n in READ if columns.count(n) > 1]
             if wrong:
                 raise ListNotAcceptable(errors=wrong)
-        elif any(fault_of_identifier(normalised(cell)) is None for cell in cells):
+        elif any(identifier_error(normalised(cell)) is None for cell in cells):
             raise _refusal("above_the_columns", line=line)
 
 
@@ -101,12 +101,12 @@ def _unit(cells: Mapping[str, str], sectors: Mapping[str, str], issuer: Issuer) 
 
 
 def _faults(cells: Mapping[str, str], unit: InitiatingUnit) -> dict[str, str]:
-    faults = {name: "wrong" for name in faulty_fields(unit) if cells[name]}
+    errors = {name: "wrong" for name in faulty_fields(unit) if cells[name]}
     if cells[SIGNS_IN] and not is_mail_address(unit.legal_representative.sub):
-        faults[SIGNS_IN] = "wrong"
+        errors[SIGNS_IN] = "wrong"
     if not unit.sectors:
-        faults["sectors"] = "unknown_sector"
-    return faults | {name: "empty" for name in NEEDED if not cells[name]}
+        errors["sectors"] = "unknown_sector"
+    return errors | {name: "empty" for name in NEEDED if not cells[name]}
 
 
 def _mistake(code: str, **place: object) -> Mistake:

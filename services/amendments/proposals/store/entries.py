@@ -3,27 +3,27 @@
 from collections.abc import Sequence
 from datetime import date
 
-from shared.db.transaction import Reading, Work
+from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Subject
 from shared.kernel.terms import start_of
 
 
-async def members_on(reading: Reading, day: date) -> int:
+async def members_on(db: Reader, day: date) -> int:
     """The number of units that were members on a day."""
-    count: int = await reading.value(
+    count: int = await db.value(
         """
         SELECT count(DISTINCT member_id) FROM roster_periods
         WHERE opened_on <= :day AND (left_version IS NULL OR left_at > :start)
         """,
         day=day,
-        start=start_of(day, reading.zone),
+        start=start_of(day, db.zone),
     )
     return count
 
 
-async def is_voted_on_since(reading: Reading, touched: Sequence[str], day: date) -> bool:
+async def is_voted_on_since(db: Reader, touched: Sequence[str], day: date) -> bool:
     """Whether a ballot or a meeting after a day has changed one of these provisions or rules, or a ballot has refused a meeting's change."""
-    found: bool = await reading.value(
+    found: bool = await db.value(
         """
         SELECT EXISTS (
             SELECT FROM proposals, LATERAL (SELECT CAST(entry -> 'meeting' ->> 'held_on' AS date) AS held_on) AS meeting
@@ -37,9 +37,9 @@ async def is_voted_on_since(reading: Reading, touched: Sequence[str], day: date)
     return found
 
 
-async def add_objection(work: Work, proposal_id: str, member_id: str, by: Subject) -> None:
+async def add_objection(tx: Transaction, proposal_id: str, member_id: str, by: Subject) -> None:
     """Store the objection of a member. A second one changes nothing."""
-    await work.run(
+    await tx.run(
         """
         INSERT INTO objections (proposal_id, period_id, member_id, objected_by, objected_at)
         SELECT :id, period_id, member_id, :by, :now FROM roster_periods
@@ -52,18 +52,18 @@ async def add_objection(work: Work, proposal_id: str, member_id: str, by: Subjec
     )
 
 
-async def remove_objection(work: Work, proposal_id: str, member_id: str) -> None:
+async def remove_objection(tx: Transaction, proposal_id: str, member_id: str) -> None:
     """Delete the objection of a member, if it has one."""
-    await work.run(
+    await tx.run(
         "DELETE FROM objections WHERE proposal_id = :id AND member_id = :member_id",
         id=proposal_id,
         member_id=member_id,
     )
 
 
-async def objectors(reading: Reading, proposal_id: str) -> tuple[str, ...]:
+async def objectors(db: Reader, proposal_id: str) -> tuple[str, ...]:
     """The members that object. A unit that has left since does not count."""
-    rows = await reading.rows(
+    rows = await db.rows(
         """
         SELECT member_id FROM objections JOIN roster_periods USING (period_id, member_id)
         WHERE proposal_id = :id AND left_version IS NULL ORDER BY member_id

@@ -8,7 +8,7 @@ from services.amendments.proposals.domain.vote import SALT_BYTES, Choice, Link, 
 from services.amendments.proposals.errors import NotOnTheRoll, OfficerVotes, RosterNotReady
 from services.amendments.proposals.store import votes
 from services.amendments.proposals.store.votes import LockedBallot, Voter
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Subject, member_of, subject_of
 from shared.kernel.errors import NotFound, Refusal
 
@@ -30,7 +30,7 @@ class Receipt:
 
 
 async def take_votes(
-    work: Work, proposal_id: str, casts: Sequence[Cast]
+    tx: Transaction, proposal_id: str, casts: Sequence[Cast]
 ) -> Sequence[Receipt | Refusal]:
     """Store votes in order. Returns a receipt or a refusal for each of them.
 
@@ -38,18 +38,18 @@ async def take_votes(
     same.
     """
     try:
-        ballot = await votes.lock_ballot(work, proposal_id)
+        ballot = await votes.lock_ballot(tx, proposal_id)
     except NotFound as refusal:
         return [refusal] * len(casts)
     asked = [(member_of(cast.actor), subject_of(cast.actor)) for cast in casts]
-    found = await votes.voters(work, proposal_id, asked, ballot.at)
+    found = await votes.voters(tx, proposal_id, asked, ballot.at)
     batch = _Batch(ballot)
     answers = [
         batch.take(unit, by, voter, cast.choice)
         for cast, (unit, by), voter in zip(casts, asked, found, strict=True)
     ]
     if ballot.chain is not None and batch.entered:
-        await votes.enter_votes(work, proposal_id, ballot.chain, batch.entered, batch.replaced)
+        await votes.enter_votes(tx, proposal_id, ballot.chain, batch.entered, batch.replaced)
     return answers
 
 

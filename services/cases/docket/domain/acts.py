@@ -27,22 +27,22 @@ Verdict = Literal["breach", "cleared", "discontinued"]
 
 
 @dataclass(frozen=True, slots=True)
-class Said:
+class ActionInput:
     """An action that has only a text and documents, or nothing at all."""
 
 
-NOTHING = Said()
+NOTHING = ActionInput()
 
 
 @dataclass(frozen=True, slots=True)
-class AboutDeadline(Said):
+class AboutDeadline(ActionInput):
     """An action about the deadline with this key of the rulebook."""
 
     deadline: str
 
 
 @dataclass(frozen=True, slots=True)
-class Due(Said):
+class Due(ActionInput):
     """A reminder of a deadline, or what the service does when it passes. A mediator ends a dispute without one."""
 
     deadline: str | None = None
@@ -70,7 +70,7 @@ class ExtensionRefusal(AboutDeadline):
 
 
 @dataclass(frozen=True, slots=True)
-class DisputeFiling(Said):
+class DisputeFiling(ActionInput):
     """The other parties, and an earlier dispute whose settlement was broken."""
 
     parties: Sequence[str]
@@ -78,7 +78,7 @@ class DisputeFiling(Said):
 
 
 @dataclass(frozen=True, slots=True)
-class Offer(Said):
+class Offer(ActionInput):
     """``to``: the parties that must accept. None: all others."""
 
     to: Sequence[str] | None = None
@@ -86,21 +86,21 @@ class Offer(Said):
 
 
 @dataclass(frozen=True, slots=True)
-class Acceptance(Said):
+class Acceptance(ActionInput):
     """The number of the offer's entry. A settlement has it too."""
 
     offer: int
 
 
 @dataclass(frozen=True, slots=True)
-class OfferRefusal(Said):
+class OfferRefusal(ActionInput):
     """The number of the offer's entry. The offer is then no longer open."""
 
     offer: int
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Takeover(Said):
+class Takeover(ActionInput):
     """An assignment. If it replaces a colleague, it names both persons, because units see no authors of entries."""
 
     taken_over_from: Subject | None = None
@@ -127,7 +127,7 @@ class ReportedConduct:
 
 
 @dataclass(frozen=True, slots=True)
-class Reporting(Said):
+class Reporting(ActionInput):
     """The reported unit, and what it is said to have done."""
 
     respondent: str
@@ -135,7 +135,7 @@ class Reporting(Said):
 
 
 @dataclass(frozen=True, slots=True)
-class Answer(Said):
+class Answer(ActionInput):
     """The number of the published result that answers a report, and what it comes to. Older answers lack them.
 
     ``provisions``: those that were infringed. ``measure``: only for a member, because the public learns of none (Art. 23).
@@ -170,7 +170,7 @@ class Allegation:
 
 
 @dataclass(frozen=True, slots=True)
-class Accusation(Said):
+class Accusation(ActionInput):
     """The allegations of a case."""
 
     allegations: Sequence[Allegation]
@@ -182,7 +182,7 @@ class Service(Accusation):
 
 
 @dataclass(frozen=True, slots=True)
-class OfOfficer(Said):
+class OfOfficer(ActionInput):
     """An action about the officer in this capacity."""
 
     capacity: Capacity
@@ -211,7 +211,7 @@ class Rejection(OfOfficer):
 
 
 @dataclass(frozen=True, slots=True)
-class Statement(Said):
+class Statement(ActionInput):
     """What a unit says in its own case. ``complete``: it has nothing to add, so that its term can end."""
 
     complete: bool = False
@@ -240,7 +240,7 @@ class Finding:
 
 
 @dataclass(frozen=True, slots=True)
-class Findings(Said):
+class Findings(ActionInput):
     """One finding for each allegation, and the measure that the investigator intends."""
 
     findings: Sequence[Finding]
@@ -248,12 +248,12 @@ class Findings(Said):
 
 
 @dataclass(frozen=True, slots=True)
-class Confirmation(Said):
+class Confirmation(ActionInput):
     """Another officer stands by the entries of a recused one."""
 
 
 @dataclass(frozen=True, slots=True)
-class Decision(Said):
+class Decision(ActionInput):
     """One of the two measures of Art. 23, or none. ``effective_on``: of a cancellation that takes effect later.
 
     ``findings``: those in which the decider departs from the investigator.
@@ -265,19 +265,19 @@ class Decision(Said):
 
 
 @dataclass(frozen=True, slots=True)
-class Discontinuance(Said):
+class Discontinuance(ActionInput):
     """The case ends without a decision, for example because it was opened by mistake."""
 
 
 @dataclass(frozen=True, slots=True)
-class CaseJoining(Said):
+class CaseJoining(ActionInput):
     """The case about the same facts that goes on."""
 
     case_id: str
 
 
 @dataclass(frozen=True, slots=True)
-class Effect(Said):
+class Effect(ActionInput):
     """What became of a cancellation: the membership ended, or it had ended before (``moot``)."""
 
     outcome: Literal["ended", "moot"]
@@ -286,14 +286,14 @@ class Effect(Said):
 
 
 @dataclass(frozen=True, slots=True)
-class Reopening(Said):
+class Reopening(ActionInput):
     """An officer asks for the reconsideration. ``reopens`` tells its stored entry from a request of the respondent."""
 
     reopens: bool = True
 
 
 @dataclass(frozen=True, slots=True)
-class Reconsideration(Said):
+class Reconsideration(ActionInput):
     """The outcome. ``cancellation``: what happens to the membership if it sets a cancellation aside.
 
     With ``replaced``, ``findings`` and ``measure`` take the place of those that stood.
@@ -324,7 +324,7 @@ class Redaction:
 
 
 @dataclass(frozen=True, slots=True)
-class Addendum(Said):
+class Addendum(ActionInput):
     """The corrected text of a result, and a few lines for readers who do not know the case."""
 
     text: ResultText
@@ -348,7 +348,7 @@ class Audience:
 
 
 @dataclass(frozen=True, slots=True)
-class Question(Said):
+class Question(ActionInput):
     """What an inspection asks, and whom: the members in this version of the register. ``due_on``: the last day."""
 
     provisions: Sequence[str]
@@ -358,9 +358,17 @@ class Question(Said):
 
 
 A = Action
-_EVERYWHERE: Mapping[Action, type[Said]] = {A.REMINDER: Due, A.MISSED: Due, A.EXTENSION: Extension}
-SAID: Mapping[tuple[Procedure, Action], type[Said]] = {
-    **{(kind, a): said for kind in (DISPUTE, VIOLATION_CASE) for a, said in _EVERYWHERE.items()},
+_EVERYWHERE: Mapping[Action, type[ActionInput]] = {
+    A.REMINDER: Due,
+    A.MISSED: Due,
+    A.EXTENSION: Extension,
+}
+INPUT_TYPES: Mapping[tuple[Procedure, Action], type[ActionInput]] = {
+    **{
+        (kind, a): payload
+        for kind in (DISPUTE, VIOLATION_CASE)
+        for a, payload in _EVERYWHERE.items()
+    },
     **{(kind, a): Due for kind in (REPORT, INSPECTION, ASSESSMENT) for a in (A.REMINDER, A.MISSED)},
     (DISPUTE, A.FILING): DisputeFiling,
     (DISPUTE, A.OFFER): Offer,

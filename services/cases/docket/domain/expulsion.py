@@ -30,7 +30,7 @@ def day_of_effect(matter: Matter, rulebook: Rulebook, zone: ZoneInfo) -> date | 
         return None
     imposed, *later = matter.entries[stands.imposed_in - 1 :]
     is_early = day <= rulebook.term(RECONSIDERATION).last_day(civil_day(imposed.entered_at, zone))
-    if is_early or any(isinstance(entry.said, Effect) for entry in later):
+    if is_early or any(isinstance(entry.payload, Effect) for entry in later):
         return day
     return max(day, matter.deadlines[RECONSIDERATION].due_on + ONE_DAY)
 

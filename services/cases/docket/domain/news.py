@@ -3,7 +3,13 @@
 from collections.abc import Sequence
 from typing import Literal
 
-from services.cases.docket.domain.acts import Decision, Discontinuance, Due, Reconsideration, Said
+from services.cases.docket.domain.acts import (
+    ActionInput,
+    Decision,
+    Discontinuance,
+    Due,
+    Reconsideration,
+)
 from services.cases.docket.domain.matter import Deadline
 from services.cases.docket.domain.terms import last_day_for_units
 
@@ -21,15 +27,15 @@ TERMS: dict[str | None, Term] = {
 """Disputes and assessments are left out, because each of their terms asks for the same."""
 
 
-def outcome_of(said: Said) -> Outcome | None:
+def outcome_of(payload: ActionInput) -> Outcome | None:
     """How an entry ends a violation case or its reconsideration. None if it does not."""
-    match said:
+    match payload:
         case Decision():
-            return said.measure or "no_measure"
+            return payload.measure or "no_measure"
         case Discontinuance():
             return "discontinued"
         case Reconsideration():
-            return said.outcome
+            return payload.outcome
     return None
 
 

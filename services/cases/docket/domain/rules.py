@@ -13,6 +13,7 @@ from services.cases.docket import errors
 from services.cases.docket.domain.acts import (
     AboutDeadline,
     Acceptance,
+    ActionInput,
     Assignment,
     Challenge,
     Confirmation,
@@ -24,7 +25,6 @@ from services.cases.docket.domain.acts import (
     OfOfficer,
     Reconsideration,
     Rejection,
-    Said,
     Service,
     TakingMediation,
 )
@@ -63,7 +63,7 @@ ASSIGNABLE: Mapping[StrEnum, tuple[Capacity, ...]] = {
 
 OBJECTION = "violation.objection_term"
 
-S_co = TypeVar("S_co", bound=Said, covariant=True)
+S_co = TypeVar("S_co", bound=ActionInput, covariant=True)
 Of = TypeVar("Of", bound=OfOfficer)
 
 
@@ -72,7 +72,7 @@ class Act(Generic[S_co]):
     """A requested action. ``is_from_outside``: by a person who was named for this case alone."""
 
     action: Action
-    said: S_co
+    payload: S_co
     now: datetime
     today: date
     subject: Subject | None = None
@@ -86,10 +86,10 @@ Holds = Callable[[Matter, Act[Any]], None]
 
 def offer_is_open(matter: Matter, act: Act[Acceptance | OfferRefusal]) -> None:
     """A party can accept or refuse an offer that was made to it and is still open."""
-    open_offer(matter, act.said.offer, act.member_id)
+    open_offer(matter, act.payload.offer, act.member_id)
 
 
-def mediation_is_open(matter: Matter, act: Act[Said]) -> None:
+def mediation_is_open(matter: Matter, act: Act[ActionInput]) -> None:
     """A party consents to mediation once, and again after it has refused."""
     if has_consented(matter, act.member_id or ""):
         raise errors.DoneBefore
@@ -97,25 +97,25 @@ def mediation_is_open(matter: Matter, act: Act[Said]) -> None:
 
 def may_mediate(matter: Matter, person: Subject) -> bool:
     """True unless the person has had a part in the dispute. A mediator who is or was only away can come back."""
-    takeovers = (e for e in matter.all(TakingMediation) if e.said.taken_over_from == person)
+    takeovers = (e for e in matter.all(TakingMediation) if e.payload.taken_over_from == person)
     harmless = {None, *(entry.entered_at for entry in takeovers)}
     own = (p for p in matter.participants if p.holder == str(person))
     return all(p.capacity is Capacity.MEDIATOR and p.until in harmless for p in own)
 
 
-def has_reporter(matter: Matter, _act: Act[Said]) -> None:
+def has_reporter(matter: Matter, _act: Act[ActionInput]) -> None:
     """Somebody can read a question about the report."""
     if not authors_of(matter):
         raise errors.NobodyToAsk
 
 
-def speaks_for_reporter(matter: Matter, act: Act[Said]) -> None:
+def speaks_for_reporter(matter: Matter, act: Act[ActionInput]) -> None:
     """An officer adds to a report only what its sender has written or said."""
     if {act.member_id, str(act.subject), BY_POST}.isdisjoint(authors_of(matter)):
         raise errors.WrongCapacity
 
 
-def once_per_unit(matter: Matter, act: Act[Said]) -> None:
+def once_per_unit(matter: Matter, act: Act[ActionInput]) -> None:
     """A unit can do this once in a matter."""
     if any(e.action is act.action and e.member_id == act.member_id for e in matter.entries):
         raise errors.DoneBefore
@@ -123,9 +123,9 @@ def once_per_unit(matter: Matter, act: Act[Said]) -> None:
 
 def once_per_capacity(matter: Matter, act: Act[Challenge]) -> None:
     """The respondent can challenge the officer in each capacity once."""
-    if last_about(matter, Challenge, act.said.capacity):
+    if last_about(matter, Challenge, act.payload.capacity):
         raise errors.DoneBefore
-    if not matter.holders_of(act.said.capacity):
+    if not matter.holders_of(act.payload.capacity):
         raise errors.NothingToChallenge
 
 
@@ -134,7 +134,7 @@ def deadline_moves_on(matter: Matter, act: Act[Extension | ExtensionRequest]) ->
 
     If the respondent has asked for more time, the organ can grant a part of it.
     """
-    rule, until = act.said.deadline, act.said.until
+    rule, until = act.payload.deadline, act.payload.until
     if rule == WAITING:
         check_day(matter, until, act.today)
         return
@@ -151,14 +151,16 @@ def deadline_moves_on(matter: Matter, act: Act[Extension | ExtensionRequest]) ->
 
 def once_per_term(matter: Matter, act: Act[ExtensionRequest]) -> None:
     """The respondent can ask once for more time, each time that its term starts."""
-    said = [e.said for e in entries_since(matter, act.said.deadline) if e.action is act.action]
-    if any(earlier.deadline == act.said.deadline for earlier in said):
+    payload = [
+        e.payload for e in entries_since(matter, act.payload.deadline) if e.action is act.action
+    ]
+    if any(earlier.deadline == act.payload.deadline for earlier in payload):
         raise errors.DoneBefore
 
 
 def request_is_open(matter: Matter, act: Act[AboutDeadline]) -> None:
     """The organ can refuse a request for more time until it has answered it, or the deadline has ended."""
-    deadline = matter.deadlines.get(act.said.deadline)
+    deadline = matter.deadlines.get(act.payload.deadline)
     if not (deadline and deadline.is_running and open_request(matter, deadline.rule)):
         raise errors.NoRequestOpen
 
@@ -166,7 +168,7 @@ def request_is_open(matter: Matter, act: Act[AboutDeadline]) -> None:
 def in_time(rule: str) -> Holds:
     """The deadline ``rule`` has not passed."""
 
-    def holds(matter: Matter, act: Act[Said]) -> None:
+    def holds(matter: Matter, act: Act[ActionInput]) -> None:
         deadline = matter.deadlines[rule]
         if deadline.ends_at <= act.now:
             raise errors.TermOver(due_on=deadline.due_on.isoformat())
@@ -174,7 +176,7 @@ def in_time(rule: str) -> Holds:
     return holds
 
 
-def allegations_are_served(matter: Matter, _act: Act[Said]) -> None:
+def allegations_are_served(matter: Matter, _act: Act[ActionInput]) -> None:
     """The allegations were sent to the respondent."""
     if matter.last(Service) is None:
         raise errors.NotServed
@@ -183,7 +185,7 @@ def allegations_are_served(matter: Matter, _act: Act[Said]) -> None:
 def heard_on(*rules: str) -> Holds:
     """For each of the deadlines ``rules``, the respondent has said that its statement is complete, or the deadline has passed."""
 
-    def holds(matter: Matter, act: Act[Said]) -> None:
+    def holds(matter: Matter, act: Act[ActionInput]) -> None:
         allegations_are_served(matter, act)
         terms = filter(None, map(matter.deadlines.get, rules))
         running = [term.due_on for term in terms if term.is_running and term.ends_at > act.now]
@@ -196,16 +198,16 @@ def heard_on(*rules: str) -> Holds:
 def each_allegation_has_a_finding(matter: Matter, act: Act[Findings]) -> None:
     """Each served allegation has one finding (Art. 22)."""
     allegations = [one.number for one in matter.standing.allegations]
-    if sorted(finding.allegation for finding in act.said.findings) != allegations:
+    if sorted(finding.allegation for finding in act.payload.findings) != allegations:
         raise errors.FindingsIncomplete(allegations=allegations)
 
 
 def ruling_is_allowed(matter: Matter, act: Act[Ruling]) -> None:
     """The findings and the measure that would stand afterwards follow the rules of ``review`` (Art. 23)."""
-    check_ruling(matter, act.said, act.today, act.now)
+    check_ruling(matter, act.payload, act.today, act.now)
 
 
-def took_no_part(matter: Matter, act: Act[Said]) -> None:
+def took_no_part(matter: Matter, act: Act[ActionInput]) -> None:
     """Whoever opened, reopened or reviewed the case, wrote its allegations or published its result does not judge it."""
     if any(e.subject == act.subject and e.action in TAKES_PART for e in matter.entries):
         raise errors.TookPart
@@ -213,23 +215,23 @@ def took_no_part(matter: Matter, act: Act[Said]) -> None:
 
 def judges_only_others(matter: Matter, act: Act[Assignment]) -> None:
     """The same for the officer who wants to decide or review the case, and has no other capacity in it."""
-    if act.said.capacity is Capacity.INVESTIGATOR:
+    if act.payload.capacity is Capacity.INVESTIGATOR:
         if act.is_from_outside:
             raise errors.OutsidersOnlyJudge
         return
     own = {p.capacity for p in matter.participants if p.holder == str(act.subject)}
-    if own - {act.said.capacity}:
+    if own - {act.payload.capacity}:
         raise errors.HasAnotherCapacity
     took_no_part(matter, act)
 
 
-def there_is_a_decision(matter: Matter, _act: Act[Said]) -> None:
+def there_is_a_decision(matter: Matter, _act: Act[ActionInput]) -> None:
     """Only a decision can be reconsidered."""
     if matter.last(Decision) is None:
         raise errors.NotDecided
 
 
-def nothing_is_unconfirmed(matter: Matter, _act: Act[Said]) -> None:
+def nothing_is_unconfirmed(matter: Matter, _act: Act[ActionInput]) -> None:
     """Officers who are not recused made, repeated or confirmed the service and the findings."""
     if entries := unconfirmed(matter):
         raise errors.EntriesUnconfirmed(entries=entries)
@@ -247,7 +249,7 @@ def unconfirmed(matter: Matter) -> list[int]:
     ]
 
 
-def has_a_request_left(matter: Matter, _act: Act[Said]) -> None:
+def has_a_request_left(matter: Matter, _act: Act[ActionInput]) -> None:
     """The respondent asks for reconsideration once, and once more after a review that added to what stood."""
     if has_asked(matter):
         raise errors.DoneBefore
@@ -255,12 +257,12 @@ def has_a_request_left(matter: Matter, _act: Act[Said]) -> None:
 
 def heard_before_outcome(matter: Matter, act: Act[Reconsideration]) -> None:
     """The respondent has had its say on its own request, and on whatever a review adds."""
-    heard_on(*terms_to_hear(matter, act.said))(matter, act)
+    heard_on(*terms_to_hear(matter, act.payload))(matter, act)
 
 
 def challenge_is_open(matter: Matter, act: Act[Rejection]) -> None:
     """An officer can reject a challenge once."""
-    capacity = act.said.capacity
+    capacity = act.payload.capacity
     challenge = last_about(matter, Challenge, capacity)
     if challenge is None or last_about(matter, Rejection, capacity):
         raise errors.NothingToChallenge
@@ -268,12 +270,12 @@ def challenge_is_open(matter: Matter, act: Act[Rejection]) -> None:
 
 def last_about(matter: Matter, kind: type[Of], capacity: Capacity) -> Entry[Of] | None:
     """The latest entry of this ``kind`` about the officer in ``capacity``, or None."""
-    return next((e for e in reversed(matter.all(kind)) if e.said.capacity is capacity), None)
+    return next((e for e in reversed(matter.all(kind)) if e.payload.capacity is capacity), None)
 
 
 def capacity_fits_status(matter: Matter, act: Act[Assignment]) -> None:
     """The case needs an officer in this capacity at its present stage."""
-    if act.said.capacity not in ASSIGNABLE[matter.status]:
+    if act.payload.capacity not in ASSIGNABLE[matter.status]:
         raise errors.CapacityNotNeeded
 
 
@@ -340,7 +342,7 @@ def lent_to(is_from_outside: bool, action: Action) -> frozenset[Capacity]:
     return frozenset({Capacity.ORGAN} if is_from_outside and action is Action.ASSIGNMENT else ())
 
 
-def check(matter: Matter, act: Act[Said], own: frozenset[Capacity]) -> StrEnum:
+def check(matter: Matter, act: Act[ActionInput], own: frozenset[Capacity]) -> StrEnum:
     """The status of the matter after ``act``, for a caller with the capacities ``own``.
 
     Checks the capacity first, then the status, then the rules. Without a subject, the service itself acts, and only the

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 
 from services.cases.docket.domain.acts import (
+    ActionInput,
     Allegation,
     Decision,
     Discontinuance,
@@ -15,7 +16,6 @@ from services.cases.docket.domain.acts import (
     Findings,
     Measure,
     Reconsideration,
-    Said,
     Service,
 )
 
@@ -71,24 +71,26 @@ class Standing:
         """True if something is held against the unit that was not: it is heavier, or a breach has another provision."""
         return self.is_heavier_than(before) or not self.breaches.items() <= before.breaches.items()
 
-    def after(self, said: Said, number: int = 0) -> "Standing":
-        """What stands after the entry ``number``, which says ``said``."""
-        match said:
+    def after(self, payload: ActionInput, number: int = 0) -> "Standing":
+        """What stands after the entry ``number``, which says ``payload``."""
+        match payload:
             case Service():
-                return Standing(said.allegations)
+                return Standing(payload.allegations)
             case Findings() | Discontinuance():
-                findings = said.findings if isinstance(said, Findings) else ()
+                findings = payload.findings if isinstance(payload, Findings) else ()
                 return _with(Standing(self.allegations), findings)
             case Decision():
                 return _imposing(
-                    _with(self, said.findings), said.measure, number, said.effective_on
+                    _with(self, payload.findings), payload.measure, number, payload.effective_on
                 )
             case Reconsideration(outcome="annulled"):
                 cleared = (replace(finding, breach=False) for finding in self.findings.values())
                 return _imposing(_with(self, cleared), None, number)
             case Reconsideration(outcome="replaced"):
-                stands = _with(self, said.findings)
-                return _imposing(stands, _measure_after(stands, said), number, said.effective_on)
+                stands = _with(self, payload.findings)
+                return _imposing(
+                    stands, _measure_after(stands, payload), number, payload.effective_on
+                )
         return self
 
 
@@ -99,11 +101,11 @@ def _with(stands: Standing, findings: Iterable[Finding]) -> Standing:
     return replace(stands, findings={**stands.findings, **{f.allegation: f for f in new}})
 
 
-def _measure_after(stands: Standing, said: Reconsideration) -> Measure | None:
+def _measure_after(stands: Standing, payload: Reconsideration) -> Measure | None:
     """A measure stays as long as a finding allows it. ``replaced`` alone means a circular instead of a cancellation."""
-    if said.measure is not None:
-        return None if said.measure == "none" else said.measure
-    if said.findings:
+    if payload.measure is not None:
+        return None if payload.measure == "none" else payload.measure
+    if payload.findings:
         return stands.measure if stands.allows_measure else None
     return "circular" if stands.measure else None
 
@@ -116,9 +118,9 @@ def _imposing(
     return replace(stands, measure=measure, imposed_in=number, effective_on=day)
 
 
-def standing_of(entries: Iterable[tuple[int, Said]]) -> Standing:
+def standing_of(entries: Iterable[tuple[int, ActionInput]]) -> Standing:
     """What stands after these entries of a docket, each with its number."""
     stands = Standing()
-    for number, said in entries:
-        stands = stands.after(said, number)
+    for number, payload in entries:
+        stands = stands.after(payload, number)
     return stands

@@ -32,12 +32,12 @@ WARNING = timedelta(days=7)
 
 
 def _waits(matter: Matter) -> list[Entry[Extension]]:
-    return [entry for entry in matter.all(Extension) if entry.said.deadline == WAITING]
+    return [entry for entry in matter.all(Extension) if entry.payload.deadline == WAITING]
 
 
 def goes_on(matter: Matter, today: date, before: int | None = None) -> date:
     """The day from which the terms of a matter run: ``today``, unless it waits. ``before``: as it was before this entry."""
-    days = [e.said.until for e in _waits(matter) if before is None or e.number < before]
+    days = [e.payload.until for e in _waits(matter) if before is None or e.number < before]
     return max([today, *days[-1:]])
 
 
@@ -57,7 +57,7 @@ def time_added(matter: Matter, zone: ZoneInfo) -> Iterator[tuple[Entry[Extension
     """Each wait with the time by which it moved the last days. It is negative if it shortened an earlier one."""
     for entry in _waits(matter):
         entered_on = civil_day(entry.entered_at, zone)
-        yield entry, entry.said.until - goes_on(matter, entered_on, entry.number)
+        yield entry, entry.payload.until - goes_on(matter, entered_on, entry.number)
 
 
 def check_not_alone(

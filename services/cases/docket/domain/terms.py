@@ -8,12 +8,12 @@ from zoneinfo import ZoneInfo
 
 from services.cases.docket.domain.acts import (
     AboutDeadline,
+    ActionInput,
     Extension,
     ExtensionRefusal,
     ExtensionRequest,
     Question,
     Reconsideration,
-    Said,
     Statement,
 )
 from services.cases.docket.domain.lifecycle import (
@@ -38,7 +38,7 @@ REMINDER_SHARE = "case.reminder_share"
 def deadlines_after(
     matter: Matter,
     action: Action,
-    said: Said,
+    payload: ActionInput,
     rulebook: Rulebook,
     now: datetime,
     zone: ZoneInfo,
@@ -52,29 +52,31 @@ def deadlines_after(
     """
     entered_on = civil_day(now, zone)
     running = {key: d for key, d in matter.deadlines.items() if d.is_running}
-    if isinstance(said, Extension) and said.deadline == WAITING:
+    if isinstance(payload, Extension) and payload.deadline == WAITING:
         moved = {
-            key: rulebook.working_day(last_day_after(matter, deadline, said.until, entered_on))
+            key: rulebook.working_day(last_day_after(matter, deadline, payload.until, entered_on))
             for key, deadline in running.items()
             if deadline.ends_at > now  # the timer can be behind
         }
-        return list(_running(moved, said.until, rulebook, zone))
+        return list(_running(moved, payload.until, rulebook, zone))
     today = goes_on(matter, entered_on)
-    met = _met_by(matter, action, said, running)
-    last_days = _started_by(matter, action, said, party, running, rulebook, today)
+    met = _met_by(matter, action, payload, running)
+    last_days = _started_by(matter, action, payload, party, running, rulebook, today)
     for key in (running.keys() & last_days) - met:
         last_days[key] = max(last_days[key], running[key].due_on)
-    last_days |= _moved_by(matter, said, party, rulebook, today)
+    last_days |= _moved_by(matter, payload, party, rulebook, today)
     changed = {key: replace(running[key], met_at=now) for key in met}
     changed |= {d.rule: d for d in _running(last_days, today, rulebook, zone)}
     return list(changed.values())
 
 
-def _met_by(matter: Matter, action: Action, said: Said, running: Collection[str]) -> set[str]:
+def _met_by(
+    matter: Matter, action: Action, payload: ActionInput, running: Collection[str]
+) -> set[str]:
     """The running deadlines that an entry meets."""
     meets = matter.procedure.rules[action].meets
     met = {key for key in running if RUNNING in meets or key in meets}
-    if isinstance(said, Statement) and not said.complete:
+    if isinstance(payload, Statement) and not payload.complete:
         met &= ORGAN_DEADLINES
     if action is Action.RESPONSE and open_reopening(matter):
         met -= {RECONSIDERATION}  # an answer to the organ does not give up the unit's own request
@@ -84,7 +86,7 @@ def _met_by(matter: Matter, action: Action, said: Said, running: Collection[str]
 def _started_by(
     matter: Matter,
     action: Action,
-    said: Said,
+    payload: ActionInput,
     party: str | None,
     running: Collection[str],
     rulebook: Rulebook,
@@ -94,16 +96,16 @@ def _started_by(
     started: Collection[str] = matter.procedure.rules[action].starts
     if RUNNING in started:
         started = () if _took_last_step(matter, party) else running
-    if isinstance(said, Question) and said.due_on:
-        return dict.fromkeys(started, said.due_on)
-    closed = _closed_remedies(matter, said)
+    if isinstance(payload, Question) and payload.due_on:
+        return dict.fromkeys(started, payload.due_on)
+    closed = _closed_remedies(matter, payload)
     return {key: rulebook.last_day(key, today) for key in started if key not in closed}
 
 
-def _closed_remedies(matter: Matter, said: Said) -> set[str]:
+def _closed_remedies(matter: Matter, payload: ActionInput) -> set[str]:
     """The deadlines of remedies that do not start again. Each exists once, unless a review adds to a decision."""
-    if isinstance(said, Reconsideration):
-        closed = set() if can_ask_after(matter, said) else {RECONSIDERATION}
+    if isinstance(payload, Reconsideration):
+        closed = set() if can_ask_after(matter, payload) else {RECONSIDERATION}
     else:
         closed = {ONLY_IN_TIME[e.action] for e in matter.entries if e.action in ONLY_IN_TIME}
     if not matter.holders_of(Capacity.REPORTER):
@@ -112,15 +114,15 @@ def _closed_remedies(matter: Matter, said: Said) -> set[str]:
 
 
 def _moved_by(
-    matter: Matter, said: Said, party: str | None, rulebook: Rulebook, today: date
+    matter: Matter, payload: ActionInput, party: str | None, rulebook: Rulebook, today: date
 ) -> dict[str, date]:
     """The new last day after an extension, a request for one, or its refusal."""
-    match said:
+    match payload:
         case Extension(deadline=key) if party:
-            agreed = agreed_last_day(matter, said, party)
+            agreed = agreed_last_day(matter, payload, party)
             return {key: agreed} if agreed and agreed > matter.deadlines[key].due_on else {}
         case Extension(deadline=key) | ExtensionRequest(deadline=key):
-            return {key: said.until}
+            return {key: payload.until}
         case ExtensionRefusal(deadline=key):
             left = rulebook.working_day(last_day_if_refused(matter, key, today))
             # If the unit asked for a day off, the next working day would give it more than it asked for.
@@ -150,7 +152,7 @@ def entries_since(matter: Matter, rule: str) -> list[Entry[Any]]:
     """The entry that last started the deadline ``rule``, and all later ones. The service starts it anew for a new respondent."""
     rules = matter.procedure.rules
     own = {rule, RUNNING}
-    anew = [e for e in matter.all(Extension) if e.subject is None and e.said.deadline == rule]
+    anew = [e for e in matter.all(Extension) if e.subject is None and e.payload.deadline == rule]
     starts = (
         n for n, e in enumerate(matter.entries) if own & {*rules[e.action].starts} or e in anew
     )
@@ -160,7 +162,7 @@ def entries_since(matter: Matter, rule: str) -> list[Entry[Any]]:
 def is_used(matter: Matter, rule: str) -> bool:
     """True if the unit has made a statement since the deadline ``rule`` started."""
     rules, since = matter.procedure.rules, entries_since(matter, rule)
-    return any(isinstance(e.said, Statement) and rule in rules[e.action].meets for e in since)
+    return any(isinstance(e.payload, Statement) and rule in rules[e.action].meets for e in since)
 
 
 def open_request(matter: Matter, rule: str) -> ExtensionRequest | None:
@@ -168,8 +170,10 @@ def open_request(matter: Matter, rule: str) -> ExtensionRequest | None:
 
     Until the organ answers, the deadline ends on the day for which the respondent asked.
     """
-    said = [e.said for e in entries_since(matter, rule) if isinstance(e.said, AboutDeadline)]
-    latest = next((s for s in reversed(said) if s.deadline == rule), None)
+    payload = [
+        e.payload for e in entries_since(matter, rule) if isinstance(e.payload, AboutDeadline)
+    ]
+    latest = next((s for s in reversed(payload) if s.deadline == rule), None)
     return latest if isinstance(latest, ExtensionRequest) else None
 
 

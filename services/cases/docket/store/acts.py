@@ -4,13 +4,20 @@ from collections.abc import Mapping
 from dataclasses import fields
 from typing import Any, TypeVar
 
-from services.cases.docket.domain.acts import SAID, Answer, Conduct, Decision, Reconsideration, Said
+from services.cases.docket.domain.acts import (
+    INPUT_TYPES,
+    ActionInput,
+    Answer,
+    Conduct,
+    Decision,
+    Reconsideration,
+)
 from services.cases.docket.domain.lifecycle import Action, procedure_of
 from shared.db.base import ValueJson
 
 S = TypeVar("S")
-_JSON = {kind: ValueJson(kind) for kind in (Said, Conduct, *SAID.values())}
-_RARE: Mapping[type[Said], tuple[str, ...]] = {
+_JSON = {kind: ValueJson(kind) for kind in (ActionInput, Conduct, *INPUT_TYPES.values())}
+_RARE: Mapping[type[ActionInput], tuple[str, ...]] = {
     Answer: ("provisions", "measure"),
     Decision: ("findings",),
     Reconsideration: ("findings", "measure", "effective_on"),
@@ -18,10 +25,10 @@ _RARE: Mapping[type[Said], tuple[str, ...]] = {
 """Left out while they are empty. A reader of the docket would take them for "no findings" and "no measure"."""
 
 
-def as_json(said: Said) -> dict[str, Any]:
+def as_json(payload: ActionInput) -> dict[str, Any]:
     """The fields as JSON values."""
-    values: dict[str, Any] = _JSON[type(said)].json_of(said)
-    rare = _RARE.get(type(said), ())
+    values: dict[str, Any] = _JSON[type(payload)].json_of(payload)
+    rare = _RARE.get(type(payload), ())
     return {name: value for name, value in values.items() if value or name not in rare}
 
 
@@ -30,11 +37,11 @@ def action_in(stored: str, details: Mapping[str, Any] | None) -> Action:
     return Action.REOPENING if details and details.get("reopens") else Action(stored)
 
 
-def said_in(matter_id: str, action: Action, details: Mapping[str, Any] | None) -> Said:
+def payload_in(matter_id: str, action: Action, details: Mapping[str, Any] | None) -> ActionInput:
     """What an entry says. ``details``: as stored."""
-    kind = SAID.get((procedure_of(matter_id), action), Said)
-    said: Said = _JSON[kind].value_of(details or {})
-    return said
+    kind = INPUT_TYPES.get((procedure_of(matter_id), action), ActionInput)
+    payload: ActionInput = _JSON[kind].value_of(details or {})
+    return payload
 
 
 def filled(kind: type[S], sent: Mapping[str, Any]) -> S:

@@ -9,12 +9,12 @@ from sqlalchemy import ColumnElement, literal_column, text
 from services.cases.docket.domain.lifecycle import ENDED, HANDLERS, OVER, PROCEDURES, WAITING
 from services.cases.docket.store.outsiders import listed
 from shared.db.rows import from_rows
-from shared.db.transaction import Reading, Work
+from shared.db.transaction import Reader, Transaction
 
 
-async def is_hidden_from_an_officer(work: Work, matter_ids: Sequence[str]) -> bool:
+async def is_hidden_from_an_officer(tx: Transaction, matter_ids: Sequence[str]) -> bool:
     """True if an officer has declared a conflict of interest with a unit in one of these matters."""
-    found: bool = await work.value(
+    found: bool = await tx.value(
         """
         SELECT EXISTS (
             SELECT FROM matters AS m JOIN recusals AS r ON r.unit = ANY (m.units)
@@ -50,13 +50,10 @@ _BY_MANDATE = text(
 )
 
 
-async def conflicts_by(
-    reading: Reading, representative_ids: Sequence[str]
-) -> list[tuple[str, str]]:
+async def conflicts_by(db: Reader, representative_ids: Sequence[str]) -> list[tuple[str, str]]:
     """The ``matter_id`` and the ``holder`` of each conflict of interest that these mandates cause."""
     return [
-        (row.matter_id, row.holder)
-        for row in await reading.rows(_BY_MANDATE, ids=representative_ids)
+        (row.matter_id, row.holder) for row in await db.rows(_BY_MANDATE, ids=representative_ids)
     ]
 
 
@@ -65,9 +62,9 @@ _IN_MEDIATIONS = text(
 )
 
 
-async def count_conflicts_of_mediator(reading: Reading, holder: str) -> int:
+async def count_conflicts_of_mediator(db: Reader, holder: str) -> int:
     """The number of mediations in which this person has got a mandate from a party."""
-    count: int = await reading.value(_IN_MEDIATIONS, holder=holder)
+    count: int = await db.value(_IN_MEDIATIONS, holder=holder)
     return count
 
 
@@ -97,10 +94,10 @@ _OPEN_ALERTS = text(
 )
 
 
-async def open_alerts(reading: Reading) -> list[Alert]:
+async def open_alerts(db: Reader) -> list[Alert]:
     """The ``matter_id`` and the ``rule`` of each alert that no officer has answered.
 
     A colleague's note answers a conflict of interest, and so does a mediator's session with the parties. Any entry of an officer
     answers a unit's submission in a suspended case.
     """
-    return from_rows(Alert, await reading.rows(_OPEN_ALERTS))
+    return from_rows(Alert, await db.rows(_OPEN_ALERTS))

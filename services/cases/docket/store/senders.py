@@ -1,12 +1,12 @@
 """Queries on the people who reported by letter or telephone."""
 
 from services.cases.docket.domain.reporters import Sender
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 
 
-async def senders_in(work: Work, file_id: str, source_id: str | None) -> dict[str, Sender]:
+async def senders_in(tx: Transaction, file_id: str, source_id: str | None) -> dict[str, Sender]:
     """The senders of the reports in a file, and in the file of the matter ``source_id``, by report."""
-    rows = await work.rows(
+    rows = await tx.rows(
         """
         SELECT s.matter_id, s.name, s.postal_address FROM senders AS s JOIN matters AS m ON m.id = s.matter_id
         WHERE m.file_id IN (:file, (SELECT file_id FROM matters WHERE id = :source))
@@ -17,9 +17,9 @@ async def senders_in(work: Work, file_id: str, source_id: str | None) -> dict[st
     return {row.matter_id: Sender(row.name, row.postal_address) for row in rows}
 
 
-async def reported_in_file_of(work: Work, matter_id: str) -> set[str]:
+async def reported_in_file_of(tx: Transaction, matter_id: str) -> set[str]:
     """The units that were reported in the file of a matter."""
-    rows = await work.rows(
+    rows = await tx.rows(
         """
         SELECT p.holder FROM participants AS p JOIN matters AS m ON m.id = p.matter_id
         WHERE p.capacity = 'reported' AND m.file_id = (SELECT file_id FROM matters WHERE id = :id)

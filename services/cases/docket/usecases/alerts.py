@@ -8,7 +8,7 @@ from services.cases.docket.store.alerts import is_hidden_from_an_officer
 from services.cases.docket.store.matters import get_matter
 from shared.contracts.cases import AlertStage, OfficerAddressed, OfficersAlerted
 from shared.db.officers import copy_of
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Role, Subject, subject_of
 from shared.kernel.addresses import is_mail_address
 from shared.kernel.errors import NotFound
@@ -16,7 +16,7 @@ from shared.kernel.ids import new_id
 
 
 async def notify_officers(
-    work: Work,
+    tx: Transaction,
     stage: AlertStage,
     matter_ids: Sequence[str],
     *people: Subject,
@@ -26,23 +26,23 @@ async def notify_officers(
 
     All officers with a role share one inbox. So the notice names no matter, and is left out if one of them must not know of the matter.
     """
-    if not await is_hidden_from_an_officer(work, matter_ids):
-        await work.announce(OfficersAlerted(turn_id=new_id("trn"), role=role, stage=stage))
+    if not await is_hidden_from_an_officer(tx, matter_ids):
+        await tx.publish(OfficersAlerted(turn_id=new_id("trn"), role=role, stage=stage))
     for person in people:
-        await _write_to(work, Actor(person, frozenset({Role(role)})), stage, matter_ids)
+        await _write_to(tx, Actor(person, frozenset({Role(role)})), stage, matter_ids)
 
 
 async def _write_to(
-    work: Work, person: Actor, stage: AlertStage, matter_ids: Sequence[str]
+    tx: Transaction, person: Actor, stage: AlertStage, matter_ids: Sequence[str]
 ) -> None:
-    officer = await copy_of(work, subject_of(person))
+    officer = await copy_of(tx, subject_of(person))
     if officer is None or not is_mail_address(officer.account):
         return
     if officer.roles is not None and person.roles.isdisjoint(officer.roles):
         return
     for matter_id in matter_ids:
-        if await _can_see(work, person, matter_id):
-            await work.announce(
+        if await _can_see(tx, person, matter_id):
+            await tx.publish(
                 OfficerAddressed(
                     turn_id=new_id("trn"),
                     email=officer.account,
@@ -54,9 +54,9 @@ async def _write_to(
             return
 
 
-async def _can_see(work: Work, officer: Actor, matter_id: str) -> bool:
+async def _can_see(tx: Transaction, officer: Actor, matter_id: str) -> bool:
     try:
-        await get_matter(work, matter_id, officer)
+        await get_matter(tx, matter_id, officer)
     except NotFound:
         return False
     return True

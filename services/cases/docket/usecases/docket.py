@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 from datetime import timedelta
 from typing import Any, Generic, TypeVar
 
-from services.cases.docket.domain.acts import NOTHING, Due, Said
+from services.cases.docket.domain.acts import NOTHING, ActionInput, Due
 from services.cases.docket.domain.docket import content_digest, head_after
 from services.cases.docket.domain.lifecycle import (
     DISPUTE,
@@ -40,7 +40,7 @@ from services.cases.docket.store.watched_days import watch_lines
 from services.cases.docket.usecases.alerts import notify_officers
 from services.cases.docket.usecases.documents import checked_for_filing
 from services.cases.docket.usecases.expulsions import follow_case
-from services.cases.docket.usecases.secrecy import keep_secrets
+from services.cases.docket.usecases.secrecy import check_secrecy
 from shared.contracts.cases import (
     DocketSealed,
     MatterExplained,
@@ -49,7 +49,7 @@ from shared.contracts.cases import (
     ReporterAddressed,
 )
 from shared.db.rulebooks import find_rulebook, rulebook_in_force
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Subject
 from shared.kernel.chain import EMPTY_HEAD
 from shared.kernel.errors import NotFound
@@ -57,7 +57,7 @@ from shared.kernel.ids import new_id
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook
 from shared.kernel.versions import ANY_VERSION, Expected
 
-S_co = TypeVar("S_co", bound=Said, covariant=True)
+S_co = TypeVar("S_co", bound=ActionInput, covariant=True)
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,7 +65,7 @@ class Content(Generic[S_co]):
     """The content of an entry. ``more``: details that are only for its readers. No rule uses them."""
 
     text: str | None = None
-    said: S_co = NOTHING  # type: ignore[assignment]  # without a request field, nothing more is said
+    payload: S_co = NOTHING  # type: ignore[assignment]  # without a request field, nothing more is said
     exhibits: Sequence[Exhibit] = ()
     more: Mapping[str, Any] = field(default_factory=dict)
 
@@ -73,19 +73,19 @@ class Content(Generic[S_co]):
         """All texts of the entry, in the places that they have in a request body."""
         documents = [{"title": exhibit.title} for exhibit in self.exhibits]
         text = {} if self.text is None else {"text": self.text}
-        return {**as_json(self.said), **text, "documents": documents}
+        return {**as_json(self.payload), **text, "documents": documents}
 
 
-EMPTY: Content[Said] = Content()
+EMPTY: Content[ActionInput] = Content()
 
 
 async def open_matter(
-    work: Work,
+    tx: Transaction,
     procedure: Procedure,
     people: Mapping[str, Capacity],
     action: Action,
     actor: Actor,
-    content: Content[Said],
+    content: Content[ActionInput],
     *,
     source_id: str | None = None,
 ) -> Matter:
@@ -94,67 +94,71 @@ async def open_matter(
     ``people``: the capacity of each participant.
     """
     matter_id = new_id(procedure.prefix)
-    taking_part = [Participant(holder, capacity, work.now) for holder, capacity in people.items()]
+    taking_part = [Participant(holder, capacity, tx.now) for holder, capacity in people.items()]
     matter = Matter(
         id=matter_id,
         file_id=matter_id,
         source_id=source_id,
         status=procedure.start,
         version=0,
-        rulebook_version=(await rulebook_in_force(work)).version,
+        rulebook_version=(await rulebook_in_force(tx)).version,
         visible_to=frozenset(),
         units=sorted(p.holder for p in taking_part if p.is_unit),
         head=EMPTY_HEAD,
-        created_at=work.now,
+        created_at=tx.now,
         participants=taking_part,
     )
     if not procedure.rules[action].by & capacities_of(matter, actor):
         raise WrongCapacity
-    await matters.save_matter(work, matter)
+    await matters.save_matter(tx, matter)
     for participant in taking_part:
-        await matters.save_participant(work, matter_id, participant)
-    return await carry_out(work, matter, action, actor, content)
+        await matters.save_participant(tx, matter_id, participant)
+    return await carry_out(tx, matter, action, actor, content)
 
 
 async def enter(
-    work: Work,
+    tx: Transaction,
     matter_id: str,
     action: Action,
     actor: Actor,
-    content: Content[Said] = EMPTY,
+    content: Content[ActionInput] = EMPTY,
     expected: Expected = ANY_VERSION,
 ) -> Matter:
     """Take ``action`` on a matter that ``actor`` can see. Returns the matter in its new state.
 
     Raises NotFound, Outdated, and the refusals of ``domain.rules.check``.
     """
-    matter = await matters.lock_matter(work, matter_id, actor)
+    matter = await matters.lock_matter(tx, matter_id, actor)
     expected.check(matter.version)
-    return await act(work, matter, action, actor, content)
+    return await act(tx, matter, action, actor, content)
 
 
 async def act(
-    work: Work, matter: Matter, action: Action, actor: Actor, content: Content[Said] = EMPTY
+    tx: Transaction,
+    matter: Matter,
+    action: Action,
+    actor: Actor,
+    content: Content[ActionInput] = EMPTY,
 ) -> Matter:
     """Like ``enter``, but for a matter that is already locked."""
     who = actor.subject, actor.member_id, is_from_outside(actor, matter.id)
-    asked = Act(action, content.said, work.now, work.today, *who)
+    asked = Act(action, content.payload, tx.now, tx.today, *who)
     status = check(matter, asked, capacities_of(matter, actor))
-    return await carry_out(work, replace(matter, status=status), action, actor, content)
+    return await carry_out(tx, replace(matter, status=status), action, actor, content)
 
 
 async def enter_by_service(
-    work: Work, matter: Matter, action: Action, content: Content[Said] = EMPTY
+    tx: Transaction, matter: Matter, action: Action, content: Content[ActionInput] = EMPTY
 ) -> Matter:
     """Add an entry without an author: the result of another entry, a deadline or an event."""
     status = matter.procedure.after(matter.status, action)
-    return await carry_out(work, replace(matter, status=status), action, None, content)
+    return await carry_out(tx, replace(matter, status=status), action, None, content)
 
 
-async def lock_named_matter(work: Work, matter_id: str, actor: Actor) -> Matter:
+async def lock_named_matter(tx: Transaction, matter_id: str, actor: Actor) -> Matter:
     """Lock a matter that a request body names. Raises SourceUnknown if the caller cannot see it."""
     try:
-        return await matters.lock_matter(work, matter_id, actor)
+        return await matters.lock_matter(tx, matter_id, actor)
     except NotFound:
         raise SourceUnknown from None
 
@@ -168,11 +172,11 @@ def capacities_of(matter: Matter, actor: Actor) -> frozenset[Capacity]:
 
 
 async def carry_out(
-    work: Work,
+    tx: Transaction,
     matter: Matter,
     action: Action,
     actor: Actor | None,
-    content: Content[Said],
+    content: Content[ActionInput],
     instead: Rule | None = None,
 ) -> Matter:
     """Do all that follows from an action that is allowed: keep secrets, write and seal its entry, and set the deadlines.
@@ -184,31 +188,29 @@ async def carry_out(
     own = capacities_of(matter, actor) & rule.by if actor else frozenset[Capacity]()
     lent = lent_to(actor is not None and is_from_outside(actor, matter.id), action)
     capacity = min(own | lent, default=None)
-    readers = instead.visible_to if instead else matter.readers_of(action, content.said)
+    readers = instead.visible_to if instead else matter.readers_of(action, content.payload)
     if leaves_the_organ(capacity, readers):
-        await keep_secrets(work, matter, action, readers, content.as_sent())
-    checksums = await checked_for_filing(work, matter, content.exhibits, actor)
+        await check_secrecy(tx, matter, action, readers, content.as_sent())
+    checksums = await checked_for_filing(tx, matter, content.exhibits, actor)
     salt = secrets.token_hex(16)
-    details = {**as_json(content.said), **content.more}
+    details = {**as_json(content.payload), **content.more}
     digest = content_digest(salt, content.text, details, subject, member_id, checksums)
-    entry = Entry(number, action, work.now, content.said, subject, member_id)
+    entry = Entry(number, action, tx.now, content.payload, subject, member_id)
     stored = replace(entry, action=STORED_AS.get(action, action))
-    head = head_after(matter.head, number, stored.action, work.now, capacity, digest)
+    head = head_after(matter.head, number, stored.action, tx.now, capacity, digest)
     written, chain = (content.text, details), (salt, digest, head)
-    await matters.add_entry(
-        work, matter.id, stored, capacity, readers, written=written, chain=chain
-    )
+    await matters.add_entry(tx, matter.id, stored, capacity, readers, written=written, chain=chain)
     in_dispute = matter.procedure is DISPUTE
-    await add_exhibits(work, matter.id, number, content.exhibits, in_dispute=in_dispute)
-    rulebook = await rulebook_of(work, matter)
+    await add_exhibits(tx, matter.id, number, content.exhibits, in_dispute=in_dispute)
+    rulebook = await rulebook_of(tx, matter)
     if matter.procedure is VIOLATION_CASE or instead:  # offers only count once they are accepted
-        lines = lines_in(content.text, work.today + timedelta(days=1))  # minutes begin with today
-        await watch_lines(work, matter.id, number, lines, rulebook)
+        lines = lines_in(content.text, tx.today + timedelta(days=1))  # minutes begin with today
+        await watch_lines(tx, matter.id, number, lines, rulebook)
     changed = deadlines_after(
-        matter, action, content.said, rulebook, work.now, work.zone, party=member_id
+        matter, action, content.payload, rulebook, tx.now, tx.zone, party=member_id
     )
     for deadline in changed:
-        await matters.save_deadline(work, matter.id, deadline)
+        await matters.save_deadline(tx, matter.id, deadline)
     before = matter
     matter = replace(
         matter,
@@ -218,102 +220,102 @@ async def carry_out(
         entries=[*matter.entries, entry],
         deadlines={**matter.deadlines, **{d.rule: d for d in changed}},
     )
-    await matters.save_matter(work, matter)
-    await follow_case(work, before, matter, rulebook, action)
+    await matters.save_matter(tx, matter)
+    await follow_case(tx, before, matter, rulebook, action)
     if in_dispute and DISPUTE.is_final(matter.status):
-        await matters.delete_participant(work, matter.id, matters.POOL)
-    await _announce(work, matter, readers, changed)
+        await matters.delete_participant(tx, matter.id, matters.POOL)
+    await _publish(tx, matter, readers, changed)
     return matter
 
 
-async def _announce(
-    work: Work, matter: Matter, readers: frozenset[Capacity], changed: list[Deadline]
+async def _publish(
+    tx: Transaction, matter: Matter, readers: frozenset[Capacity], changed: list[Deadline]
 ) -> None:
     """Announce the latest entry, and tell the units among its ``readers``."""
     entry = matter.entries[-1]
-    await work.announce(DocketSealed(matter_id=matter.id, entry=entry.number, head=matter.head))
+    await tx.publish(DocketSealed(matter_id=matter.id, entry=entry.number, head=matter.head))
     if matter.procedure is INSPECTION:
         return  # its audience is told in other words
-    if entry.member_id and goes_on(matter, work.today) > work.today:
-        await _alert_to_submission(work, matter)
+    if entry.member_id and goes_on(matter, tx.today) > tx.today:
+        await _alert_to_submission(tx, matter)
     for address in addresses_to_tell(matter, readers, entry.subject):
-        await work.announce(ReporterAddressed(matter_id=matter.id, email=address))
+        await tx.publish(ReporterAddressed(matter_id=matter.id, email=address))
     if recipients := matter.recipients_of(readers, entry.member_id):
-        said = entry.said
-        reminder = said if entry.action is Action.REMINDER and isinstance(said, Due) else None
-        await tell_units(work, matter, recipients, said, changed, reminder)
+        payload = entry.payload
+        reminder = payload if entry.action is Action.REMINDER and isinstance(payload, Due) else None
+        await tell_units(tx, matter, recipients, payload, changed, reminder)
 
 
-async def _alert_to_submission(work: Work, matter: Matter) -> None:
+async def _alert_to_submission(tx: Transaction, matter: Matter) -> None:
     """No deadline runs in a suspended case, so no officer would look at it. Further entries of the unit cause no new alert."""
     *earlier, _ = (entry for entry in matter.entries if entry.subject)
     if earlier[-1].member_id is None:
         handlers = [
             Subject.parse(h) for capacity in sorted(HANDLERS) for h in matter.holders_of(capacity)
         ]
-        await notify_officers(work, "waiting_case_answered", [matter.id], *handlers)
+        await notify_officers(tx, "waiting_case_answered", [matter.id], *handlers)
 
 
 async def tell_units(
-    work: Work,
+    tx: Transaction,
     matter: Matter,
     recipients: Sequence[str],
-    said: Said,
+    payload: ActionInput,
     changed: list[Deadline],
     reminder: Due | None,
 ) -> None:
     """Announce a new entry, and before that what it decides and which term it concerns."""
     last_day = reminder.due_on if reminder else last_day_for_units(changed)
-    outcome, term = outcome_of(said), term_of(changed, reminder)
+    outcome, term = outcome_of(payload), term_of(changed, reminder)
     if outcome in ("circular", "cancellation") and matter.accused not in recipients:
         outcome = None  # a buyer would read that the measure is against itself
     if outcome or term:
-        await work.announce(MatterExplained(matter_id=matter.id, outcome=outcome, term=term))
-    await work.announce(
+        await tx.publish(MatterExplained(matter_id=matter.id, outcome=outcome, term=term))
+    await tx.publish(
         MatterUpdated(
             matter_id=matter.id,
             kind=matter.procedure.path,
             recipients=[Recipient(member_id=unit) for unit in recipients],
             due_on=last_day,
-            entered_at=work.now,
+            entered_at=tx.now,
         )
     )
 
 
-async def rulebook_of(work: Work, matter: Matter) -> Rulebook:
+async def rulebook_of(tx: Transaction, matter: Matter) -> Rulebook:
     """The rulebook that was in force when the matter was opened."""
-    return await find_rulebook(work, matter.rulebook_version) or REFERENCE_RULEBOOK
+    return await find_rulebook(tx, matter.rulebook_version) or REFERENCE_RULEBOOK
 
 
-async def join(work: Work, matter: Matter, holder: str, capacity: Capacity) -> Matter:
+async def join(tx: Transaction, matter: Matter, holder: str, capacity: Capacity) -> Matter:
     """Add a participant. Raises HasAnotherCapacity if the holder takes part or took part before."""
     if holder == matters.POOL and matter.holders_of(capacity):  # it waits for a stand-in already
         return matter
     if any(participant.holder == holder for participant in matter.participants):
         raise HasAnotherCapacity
-    participant = Participant(holder, capacity, work.now)
-    await matters.save_participant(work, matter.id, participant)
+    participant = Participant(holder, capacity, tx.now)
+    await matters.save_participant(tx, matter.id, participant)
     return replace(matter, participants=[*matter.participants, participant])
 
 
-async def leave(work: Work, matter: Matter, holder: str) -> Matter:
+async def leave(tx: Transaction, matter: Matter, holder: str) -> Matter:
     """End the participation of a holder. The holder can still see the earlier entries."""
     left = [
-        replace(participant, until=work.now)
+        replace(participant, until=tx.now)
         for participant in matter.participants
         if participant.holder == holder and participant.until is None
     ]
     if not left:
         return matter
     for participant in left:
-        await matters.save_participant(work, matter.id, participant)
+        await matters.save_participant(tx, matter.id, participant)
     others = [p for p in matter.participants if p.holder != holder]
     return replace(matter, participants=[*others, *left])
 
 
-async def rejoin(work: Work, matter: Matter, participant: Participant) -> Matter:
+async def rejoin(tx: Transaction, matter: Matter, participant: Participant) -> Matter:
     """Restore a participation that has ended."""
     back = replace(participant, until=None)
-    await matters.save_participant(work, matter.id, back)
+    await matters.save_participant(tx, matter.id, back)
     others = [p for p in matter.participants if p.holder != back.holder]
     return replace(matter, participants=[*others, back])

@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import date
 from typing import TypeVar
 
-from services.cases.docket.domain.acts import NOTHING, Due, Said
+from services.cases.docket.domain.acts import NOTHING, ActionInput, Due
 from services.cases.docket.domain.lifecycle import DISPUTE, Action, Capacity, Rule
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.domain.watched_days import (
@@ -33,71 +33,75 @@ from services.cases.docket.usecases.docket import (
     rulebook_of,
     tell_units,
 )
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor
 from shared.kernel.errors import NotFound
 from shared.kernel.terms import civil_day
 
-S = TypeVar("S", bound=Said)
+S = TypeVar("S", bound=ActionInput)
 _DISPUTE_ID = re.compile(rf"{DISPUTE.prefix}_[0-9a-f]{{32}}")
 
 
-async def watch_terms(work: Work, matter: Matter, offer: int) -> None:
+async def watch_terms(tx: Transaction, matter: Matter, offer: int) -> None:
     """Watch the terms of the settlement in the latest entry. One whose day has passed since the ``offer`` is late at once."""
-    offered_on = civil_day(matter.entries[offer - 1].entered_at, work.zone)
-    lines = lines_in(await text_of(work, matter.id, offer), offered_on)
-    await watch_lines(work, matter.id, matter.version, lines, await rulebook_of(work, matter))
+    offered_on = civil_day(matter.entries[offer - 1].entered_at, tx.zone)
+    lines = lines_in(await text_of(tx, matter.id, offer), offered_on)
+    await watch_lines(tx, matter.id, matter.version, lines, await rulebook_of(tx, matter))
 
 
 async def review_day(
-    work: Work, matter_id: str, actor: Actor, content: Content[Said], line: str, *, is_done: bool
+    tx: Transaction,
+    matter_id: str,
+    actor: Actor,
+    content: Content[ActionInput],
+    line: str,
+    *,
+    is_done: bool,
 ) -> Matter:
     """Enter whether a line is done, for those who can read the line. Raises WrongCapacity and DayUnknown.
 
     The entry is a ``reminder``: it changes no status and no deadline, and all releases know it in disputes and cases.
     """
-    matter = await lock_matter(work, matter_id, actor)
+    matter = await lock_matter(tx, matter_id, actor)
     own = speaking(matter.procedure, capacities_of(matter, actor))
     if not own:
         raise WrongCapacity
     closes = closing(matter.procedure, own)
-    days = (day for day in await days_of(work, matter_id) if f"{day.number}.{day.line}" == line)
+    days = (day for day in await days_of(tx, matter_id) if f"{day.number}.{day.line}" == line)
     day = next(days, None)
     if day is None or not (closes or own.intersection(day.visible_to)):
         raise DayUnknown
     if closes:
-        await save_days(work, replace(day, closed_at=work.now if is_done else None))
+        await save_days(tx, replace(day, closed_at=tx.now if is_done else None))
     readers = day.visible_to - {Capacity.AUTHORITY}
     content = replace(content, more={"watched_day": line, "words": day.words, "is_done": is_done})
-    return await carry_out(
-        work, matter, Action.REMINDER, actor, content, Rule(own, readers, (), ())
-    )
+    return await carry_out(tx, matter, Action.REMINDER, actor, content, Rule(own, readers, (), ()))
 
 
-async def remind_of_days(work: Work, matter_id: str) -> bool:
+async def remind_of_days(tx: Transaction, matter_id: str) -> bool:
     """Remind the units of the lines of a matter whose reminder is due. Returns True if there were any."""
-    matter = await lock_matter(work, matter_id)
-    due = [d for d in await days_of(work, matter_id) if d.remind_at and d.remind_at <= work.now]
-    await save_days(work, *due)
-    await _tell(work, matter, due)
+    matter = await lock_matter(tx, matter_id)
+    due = [d for d in await days_of(tx, matter_id) if d.remind_at and d.remind_at <= tx.now]
+    await save_days(tx, *due)
+    await _tell(tx, matter, due)
     return bool(due)
 
 
-async def move_days(work: Work, moves: Mapping[date, date]) -> None:
+async def move_days(tx: Transaction, moves: Mapping[date, date]) -> None:
     """Move lines off the days that have become days off. Closed ones move too, because they can be opened again."""
-    for id in await matters_watching(work, list(moves)):
-        matter, days = await lock_matter(work, id), await days_of(work, id)
+    for id in await matters_watching(tx, list(moves)):
+        matter, days = await lock_matter(tx, id), await days_of(tx, id)
         moved = [replace(day, due_on=moves[day.due_on]) for day in days if day.due_on in moves]
-        await save_days(work, *moved)
-        await _tell(work, matter, [day for day in moved if not day.closed_at])
+        await save_days(tx, *moved)
+        await _tell(tx, matter, [day for day in moved if not day.closed_at])
 
 
-async def _tell(work: Work, matter: Matter, days: Collection[WatchedDay]) -> None:
+async def _tell(tx: Transaction, matter: Matter, days: Collection[WatchedDay]) -> None:
     """One notice for each day. A member that has settled its part and left the dispute still owes its terms."""
     left = {
         p.holder: p.until for p in matter.participants if p.capacity is Capacity.PARTY and p.until
     }
-    members = await members_among(work, list(left)) if left else ()
+    members = await members_among(tx, list(left)) if left else ()
     told: dict[date, set[str]] = {}
     for day in days:
         units = told.setdefault(day.due_on, set())
@@ -105,39 +109,39 @@ async def _tell(work: Work, matter: Matter, days: Collection[WatchedDay]) -> Non
         units.update(u for u in members if matter.entries[day.number - 1].entered_at <= left[u])
     for due_on, units in told.items():
         if units:
-            await tell_units(work, matter, sorted(units), NOTHING, [], Due(due_on=due_on))
+            await tell_units(tx, matter, sorted(units), NOTHING, [], Due(due_on=due_on))
 
 
 async def quoting_settlement(
-    work: Work, content: Content[S], earlier: Matter, units: Collection[str]
+    tx: Transaction, content: Content[S], earlier: Matter, units: Collection[str]
 ) -> Content[S]:
     """The claim of a new dispute with what was settled before, so that its mediator reads it. All ``units`` must know it."""
     settled = settlements_known_to(earlier, units)
     more = {
-        "settlements": [await text_of(work, earlier.id, entry.said.offer) for entry in settled],
-        "broken_terms": await _broken_terms(work, earlier, units),
+        "settlements": [await text_of(tx, earlier.id, entry.payload.offer) for entry in settled],
+        "broken_terms": await _broken_terms(tx, earlier, units),
     }
     return replace(content, more={name: texts for name, texts in more.items() if texts})
 
 
 async def quoting_broken_terms(
-    work: Work, content: Content[S], actor: Actor, respondent: str
+    tx: Transaction, content: Content[S], actor: Actor, respondent: str
 ) -> Content[S]:
     """A report with the broken terms of the disputes whose address is in it. The organ learns nothing else of them."""
     broken = list[str]()
     if actor.member_id is not None:
         for id in list(dict.fromkeys(_DISPUTE_ID.findall(str(content.as_sent()))))[:10]:
             with suppress(NotFound):  # then it is only a word in the text
-                dispute = await get_matter(work, id, actor)
-                broken += await _broken_terms(work, dispute, (actor.member_id, respondent))
+                dispute = await get_matter(tx, id, actor)
+                broken += await _broken_terms(tx, dispute, (actor.member_id, respondent))
     return replace(content, more={"broken_terms": broken}) if broken else content
 
 
-async def _broken_terms(work: Work, dispute: Matter, units: Collection[str]) -> list[str]:
+async def _broken_terms(tx: Transaction, dispute: Matter, units: Collection[str]) -> list[str]:
     """What was agreed, is over and is not done. A day that one side has named alone is no evidence."""
     agreed = {entry.number for entry in settlements_known_to(dispute, units)}
     return [
         day.words
-        for day in await days_of(work, dispute.id)
-        if day.number in agreed and not day.closed_at and day.due_on < work.today
+        for day in await days_of(tx, dispute.id)
+        if day.number in agreed and not day.closed_at and day.due_on < tx.today
     ]

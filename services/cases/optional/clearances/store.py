@@ -7,7 +7,7 @@ from sqlalchemy import Row, bindparam, select
 from services.cases.optional.clearances.domain import Conduct
 from services.cases.optional.clearances.tables import clearances
 from shared.db.pagination import paginated
-from shared.db.transaction import Reading, Work
+from shared.db.transaction import Reader, Transaction
 from shared.kernel.errors import NotFound
 
 OF_UNIT = paginated(
@@ -17,9 +17,9 @@ OF_UNIT = paginated(
 )
 
 
-async def get_conduct(reading: Reading, member_id: str) -> Conduct:
+async def get_conduct(db: Reader, member_id: str) -> Conduct:
     """A present or former member under its latest names. Raises NotFound."""
-    row = await reading.row(
+    row = await db.row(
         """
         SELECT p.member_id, p.legal_name_zh, p.legal_name_en,
                ARRAY(SELECT identifier FROM unit_identifiers WHERE member_id = p.member_id),
@@ -35,15 +35,15 @@ async def get_conduct(reading: Reading, member_id: str) -> Conduct:
     return Conduct(*row)
 
 
-async def add_clearance(work: Work, clearance_id: str, member_id: str, original: str) -> None:
+async def add_clearance(tx: Transaction, clearance_id: str, member_id: str, original: str) -> None:
     """Save a clearance as its original."""
     row = {"id": clearance_id, "member_id": member_id, "original": original}
-    await work.add(clearances, {**row, "issued_at": work.now})
+    await tx.add(clearances, {**row, "issued_at": tx.now})
 
 
-async def get_clearance(reading: Reading, member_id: str, clearance_id: str) -> Row[Any]:
+async def get_clearance(db: Reader, member_id: str, clearance_id: str) -> Row[Any]:
     """The row of a clearance of this unit. Raises NotFound."""
-    row = await reading.row(
+    row = await db.row(
         "SELECT original, issued_at FROM clearances WHERE id = :id AND member_id = :member_id",
         id=clearance_id,
         member_id=member_id,

@@ -10,7 +10,7 @@ from services.cases.docket.store.alerts import open_alerts
 from services.cases.docket.store.views import IS_TAKEN, IS_TAKEN_BY_CALLER, title_for
 from services.cases.docket.store.visibility import CallerTraits, caller, visible_to
 from services.cases.docket.tables import matters
-from shared.db.transaction import Reading
+from shared.db.transaction import Reader
 from shared.kernel.actor import Actor, Role
 from shared.kernel.agenda import Due
 from shared.kernel.rulebook import Basis
@@ -30,14 +30,14 @@ def _visible(sight: CallerTraits) -> Select[Any]:
     )
 
 
-async def alerts_for(reading: Reading, actor: Actor) -> list[Due]:
+async def alerts_for(db: Reader, actor: Actor) -> list[Due]:
     """The open alerts in the matters that an officer or a mediator can see. Each is due today."""
-    alerts = await open_alerts(reading) if actor.has(Role.CASE_OFFICER, Role.MEDIATOR) else ()
+    alerts = await open_alerts(db) if actor.has(Role.CASE_OFFICER, Role.MEDIATOR) else ()
     if not alerts:
         return []
     ids = [alert.matter_id for alert in alerts]
-    rows = await reading.rows(_visible(CallerTraits.of(actor)), ids=ids, **caller(actor))
-    seen, ends_at = {row.id: row for row in rows}, end_of(await reading.read_today(), reading.zone)
+    rows = await db.rows(_visible(CallerTraits.of(actor)), ids=ids, **caller(actor))
+    seen, ends_at = {row.id: row for row in rows}, end_of(await db.read_today(), db.zone)
     found = []
     for alert in (alert for alert in alerts if alert.matter_id in seen):
         row, is_dispute = seen[alert.matter_id], procedure_of(alert.matter_id) is DISPUTE

@@ -12,7 +12,7 @@ from services.cases.docket.store.visibility import CallerTraits, caller, visible
 from services.cases.docket.tables import docket_entries, documents, exhibits, matters
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.sql_time import NOW
-from shared.db.transaction import Reading
+from shared.db.transaction import Reader
 from shared.kernel.actor import Actor, Role
 from shared.kernel.agenda import Due
 
@@ -41,14 +41,14 @@ def _requests(sight: CallerTraits) -> Select[Any]:
     )
 
 
-async def erasures_to_approve(reading: Reading, actor: Actor) -> list[Due]:
+async def erasures_to_approve(db: Reader, actor: Actor) -> list[Due]:
     """The waiting requests. Each is a task for all case officers who can see the document, except its author."""
     if not actor.has(Role.CASE_OFFICER):
         return []
-    rows = await reading.rows(_requests(CallerTraits.of(actor)), **caller(actor))
+    rows = await db.rows(_requests(CallerTraits.of(actor)), **caller(actor))
     if not rows:
         return []
-    basis = replace((await rulebook_in_force(reading)).basis("organ.four_eyes"), rule="erasure")
+    basis = replace((await rulebook_in_force(db)).basis("organ.four_eyes"), rule="erasure")
     return [
         Due(
             path=f"{procedure_of(row.matter_id).path}/{row.matter_id}",

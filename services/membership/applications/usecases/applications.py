@@ -30,7 +30,7 @@ from services.membership.register.store import members
 from services.membership.register.usecases import lock_register
 from shared.db.files import StoredFile, Upload
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Issuer, Role, Subject, subject_of
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
@@ -39,7 +39,7 @@ from shared.kernel.versions import ANY_VERSION, Expected
 
 
 async def submit_application(
-    work: Work,
+    tx: Transaction,
     applicant: Subject,
     *,
     identifier: str,
@@ -54,10 +54,10 @@ async def submit_application(
 
     ``most``: how many applications in progress one person can have. Raises AlreadyMember and TooManyApplications.
     """
-    if await store.count_in_progress(work, applicant) >= most:
+    if await store.count_in_progress(tx, applicant) >= most:
         raise TooManyApplications(most=most)
     checked = checked_identifier(identifier, "/identifier")
-    rulebook = await rulebook_in_force(work)
+    rulebook = await rulebook_in_force(tx)
     rulebook.check_sectors(particulars.sectors, "/particulars/sectors")
     application = Application.submit(
         new_id("app"),
@@ -68,29 +68,33 @@ async def submit_application(
         accepts_rules=accepts_rules,
         entrusted=entrusted,
         remark=remark,
-        former=await members.lock_entity(work, checked),
+        former=await members.lock_entity(tx, checked),
         rulebook=rulebook,
-        now=work.now,
-        zone=work.zone,
+        now=tx.now,
+        zone=tx.zone,
     )
-    await store.save_application(work, application)
-    await tell_registrars(work, application, "submitted")
+    await store.save_application(tx, application)
+    await tell_registrars(tx, application, "submitted")
     return application
 
 
 async def return_application(
-    work: Work, application_id: str, registrar: Actor, missing: Sequence[str], expected: Expected
+    tx: Transaction,
+    application_id: str,
+    registrar: Actor,
+    missing: Sequence[str],
+    expected: Expected,
 ) -> Application:
     """Return an application to the applicant with a list of missing items."""
-    application = await _locked_application(work, application_id, registrar, expected)
+    application = await _locked_application(tx, application_id, registrar, expected)
     application.return_to_applicant(subject_of(registrar), missing)
-    await store.save_application(work, application)
-    await tell_applicant(work, application, "returned")
+    await store.save_application(tx, application)
+    await tell_applicant(tx, application, "returned")
     return application
 
 
 async def resubmit_application(
-    work: Work,
+    tx: Transaction,
     application_id: str,
     applicant: Actor,
     *,
@@ -101,8 +105,8 @@ async def resubmit_application(
     expected: Expected,
 ) -> Application:
     """Submit a returned application again with completed data."""
-    application = await _locked_application(work, application_id, applicant, expected)
-    (await rulebook_in_force(work)).check_sectors(particulars.sectors, "/particulars/sectors")
+    application = await _locked_application(tx, application_id, applicant, expected)
+    (await rulebook_in_force(tx)).check_sectors(particulars.sectors, "/particulars/sectors")
     application.resubmit(
         subject_of(applicant),
         particulars=particulars,
@@ -110,13 +114,13 @@ async def resubmit_application(
         accepts_rules=accepts_rules,
         remark=remark,
     )
-    await store.save_application(work, application)
-    await tell_registrars(work, application, "resubmitted")
+    await store.save_application(tx, application)
+    await tell_registrars(tx, application, "resubmitted")
     return application
 
 
 async def name_successor(
-    work: Work,
+    tx: Transaction,
     application_id: str,
     applicant: Actor,
     name: str,
@@ -124,43 +128,43 @@ async def name_successor(
     expected: Expected,
 ) -> Application:
     """Replace the legal representative before the instrument is signed. A registrar reviews the application with the new one."""
-    application = await _locked_application(work, application_id, applicant, expected)
+    application = await _locked_application(tx, application_id, applicant, expected)
     checked = Particulars.checked(
         **asdict(application.particulars) | {"legal_representative": name}
     )
-    due_on = (await rulebook_in_force(work)).last_day(REVIEW_TERM, work.today)
+    due_on = (await rulebook_in_force(tx)).last_day(REVIEW_TERM, tx.today)
     application.name_successor(subject_of(applicant), checked.legal_representative, subject, due_on)
-    await store.save_application(work, application)
-    await tell_registrars(work, application, "resubmitted")
+    await store.save_application(tx, application)
+    await tell_registrars(tx, application, "resubmitted")
     return application
 
 
 async def file_mandate(
-    work: Work,
+    tx: Transaction,
     application_id: str,
     applicant: Actor,
     mandate: EntrustedMandate,
     expected: Expected,
 ) -> Application:
     """Add a mandate to sign the instrument."""
-    application = await _locked_application(work, application_id, applicant, expected)
+    application = await _locked_application(tx, application_id, applicant, expected)
     application.file_mandate(subject_of(applicant), mandate)
-    await store.save_application(work, application)
+    await store.save_application(tx, application)
     return application
 
 
 async def add_document(
-    work: Work, application_id: str, applicant: Actor, title: str, upload: Upload
+    tx: Transaction, application_id: str, applicant: Actor, title: str, upload: Upload
 ) -> StoredFile:
     """Add a document to an application in progress. Returns its row."""
-    application = await _locked_application(work, application_id, applicant, ANY_VERSION)
-    count = await store.count_documents(work, application_id)
+    application = await _locked_application(tx, application_id, applicant, ANY_VERSION)
+    count = await store.count_documents(tx, application_id)
     application.check_accepts_document(subject_of(applicant), count)
-    return await store.add_document(work, application_id, title, upload)
+    return await store.add_document(tx, application_id, title, upload)
 
 
 async def approve_application(
-    work: Work,
+    tx: Transaction,
     application_id: str,
     registrar: Actor,
     expected: Expected,
@@ -172,22 +176,22 @@ async def approve_application(
 
     The unit becomes a member only when the instrument is signed. ``is_confirmed``: it may have the name of another unit.
     """
-    await lock_register(work)  # so that no other unit gets the name meanwhile
-    application = await _locked_application(work, application_id, registrar, expected)
-    last_day = (await rulebook_in_force(work)).last_day(SIGNATURE_TERM, work.today)
-    application.approve(subject_of(registrar), work.now, last_day)
+    await lock_register(tx)  # so that no other unit gets the name meanwhile
+    application = await _locked_application(tx, application_id, registrar, expected)
+    last_day = (await rulebook_in_force(tx)).last_day(SIGNATURE_TERM, tx.today)
+    application.approve(subject_of(registrar), tx.now, last_day)
     if not is_confirmed:
-        others = await namesakes_of(work, application.identifier, asdict(application.particulars))
+        others = await namesakes_of(tx, application.identifier, asdict(application.particulars))
         check_no_namesake(others, is_registrar=True)
-    await ask_about_return(work, application)
-    await store.save_application(work, application)
-    await tell_applicant(work, application, "approved", issuer)
-    await close_applications(work, [application.identifier], but=[application.id])
+    await ask_about_return(tx, application)
+    await store.save_application(tx, application)
+    await tell_applicant(tx, application, "approved", issuer)
+    await close_applications(tx, [application.identifier], but=[application.id])
     return application
 
 
 async def refuse_application(
-    work: Work,
+    tx: Transaction,
     application_id: str,
     registrar: Actor,
     ground: str,
@@ -195,61 +199,61 @@ async def refuse_application(
     expected: Expected,
 ) -> Application:
     """Refuse an application on one of the two lawful grounds, with reasons (Art. 28)."""
-    application = await _locked_application(work, application_id, registrar, expected)
-    application.refuse(subject_of(registrar), ground, reasons, work.now)
-    await store.save_application(work, application)
-    await tell_applicant(work, application, "refused")
+    application = await _locked_application(tx, application_id, registrar, expected)
+    application.refuse(subject_of(registrar), ground, reasons, tx.now)
+    await store.save_application(tx, application)
+    await tell_applicant(tx, application, "refused")
     return application
 
 
 async def close_application(
-    work: Work, application_id: str, registrar: Actor, reasons: str, expected: Expected
+    tx: Transaction, application_id: str, registrar: Actor, reasons: str, expected: Expected
 ) -> Application:
     """Close an application because its applicant does not act for the unit."""
-    application = await _locked_application(work, application_id, registrar, expected)
-    application.close_as_not_authorised(subject_of(registrar), reasons, work.now)
-    await store.save_application(work, application)
-    await tell_applicant(work, application, "closed")
+    application = await _locked_application(tx, application_id, registrar, expected)
+    application.close_as_not_authorised(subject_of(registrar), reasons, tx.now)
+    await store.save_application(tx, application)
+    await tell_applicant(tx, application, "closed")
     return application
 
 
-async def close_unsigned_applications(work: Work) -> int:
+async def close_unsigned_applications(tx: Transaction) -> int:
     """Close the approved applications that were not signed in time. Returns their number."""
-    ids = await store.ids_unsigned(work)
+    ids = await store.ids_unsigned(tx)
     for application_id in ids:
-        application = await store.lock_application(work, application_id)
+        application = await store.lock_application(tx, application_id)
         if application.waiting_for is not None:
             application.close(ClosingReason.NOT_SIGNED)
-            await store.save_application(work, application)
-            await tell_applicant(work, application, "lapsed")
+            await store.save_application(tx, application)
+            await tell_applicant(tx, application, "lapsed")
     return len(ids)
 
 
-async def next_unsigned_at(work: Work) -> datetime | None:
+async def next_unsigned_at(tx: Transaction) -> datetime | None:
     """When the next approved application will be closed unless it is signed."""
-    due_on = await store.first_signature_due_on(work)
-    return None if due_on is None else end_of(due_on, work.zone)
+    due_on = await store.first_signature_due_on(tx)
+    return None if due_on is None else end_of(due_on, tx.zone)
 
 
 async def retract_application(
-    work: Work, application_id: str, applicant: Actor, expected: Expected
+    tx: Transaction, application_id: str, applicant: Actor, expected: Expected
 ) -> Application:
     """Retract an application."""
-    application = await _locked_application(work, application_id, applicant, expected)
-    application.retract(subject_of(applicant), work.now)
-    await store.save_application(work, application)
+    application = await _locked_application(tx, application_id, applicant, expected)
+    application.retract(subject_of(applicant), tx.now)
+    await store.save_application(tx, application)
     return application
 
 
 async def sign_instrument(
-    work: Work, application_id: str, signatory: Actor, expected: Expected
+    tx: Transaction, application_id: str, signatory: Actor, expected: Expected
 ) -> Application:
     """Sign the instrument of accession, which makes the unit a member (Art. 26)."""
-    register = await lock_register(work)
-    application = await _locked_application(work, application_id, signatory, expected)
-    accession = application.sign(subject_of(signatory), work.now, new_id("mem"))
-    application.signed_text = await find_text_to_sign(work)
-    member = await members.lock_entity(work, application.identifier) or Member(
+    register = await lock_register(tx)
+    application = await _locked_application(tx, application_id, signatory, expected)
+    accession = application.sign(subject_of(signatory), tx.now, new_id("mem"))
+    application.signed_text = await find_text_to_sign(tx)
+    member = await members.lock_entity(tx, application.identifier) or Member(
         accession.member_id, application.identifier
     )
     happened = list(
@@ -261,16 +265,16 @@ async def sign_instrument(
             particulars=application.particulars,
         )
     )
-    happened += member.appoint(new_id("rep"), accession.appointment, work.now)
+    happened += member.appoint(new_id("rep"), accession.appointment, tx.now)
     await register.enter((member, happened))
-    await store.save_application(work, application)
+    await store.save_application(tx, application)
     return application
 
 
 async def _locked_application(
-    work: Work, application_id: str, actor: Actor, expected: Expected
+    tx: Transaction, application_id: str, actor: Actor, expected: Expected
 ) -> Application:
-    application = await store.lock_application(work, application_id)
+    application = await store.lock_application(tx, application_id)
     if not actor.has(Role.REGISTRAR) and actor.subject not in application.parties:
         raise NotFound
     expected.check(application.version)

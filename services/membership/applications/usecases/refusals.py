@@ -6,9 +6,9 @@ from services.membership.applications.domain.application import REVIEW_TERM, App
 from services.membership.applications.usecases.news import tell_registrars
 from services.membership.register.store import members
 from shared.contracts.membership import RefusalCorrected
-from shared.db.pending import ask_second
+from shared.db.pending import require_approval
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Role, Subject
 from shared.kernel.pending import Change, Question
 from shared.kernel.text import Text
@@ -16,32 +16,32 @@ from shared.kernel.versions import Expected
 
 
 async def correct_refusal(
-    work: Work, application_id: str, by: Subject, ground: str, reasons: str, expected: Expected
+    tx: Transaction, application_id: str, by: Subject, ground: str, reasons: str, expected: Expected
 ) -> Application:
     """Replace the ground and the reasons of a refusal."""
-    application = await store.lock_application(work, application_id)
+    application = await store.lock_application(tx, application_id)
     expected.check(application.version)
-    refusals.correct_refusal(application, by, ground, reasons, work.now)
+    refusals.correct_refusal(application, by, ground, reasons, tx.now)
     title = Text("更正不予批准{}的理由", "Correct the reasons for refusing {}")
-    await _put_right(work, application, title)
+    await _put_right(tx, application, title)
     return application
 
 
 async def reopen_application(
-    work: Work, application_id: str, by: Subject, reasons: str, expected: Expected
+    tx: Transaction, application_id: str, by: Subject, reasons: str, expected: Expected
 ) -> Application:
     """Take a refusal back. The registrars have the whole term for the review again."""
-    application = await store.lock_application(work, application_id)
+    application = await store.lock_application(tx, application_id)
     expected.check(application.version)
-    unit = await members.lock_entity(work, application.identifier)
-    due_on = (await rulebook_in_force(work)).last_day(REVIEW_TERM, work.today)
-    refusals.reopen(application, by, reasons, unit, due_on, work.now)
-    await tell_registrars(work, application, "submitted")
-    await _put_right(work, application, Text("撤回不予批准{}的决定", "Take back the refusal of {}"))
+    unit = await members.lock_entity(tx, application.identifier)
+    due_on = (await rulebook_in_force(tx)).last_day(REVIEW_TERM, tx.today)
+    refusals.reopen(application, by, reasons, unit, due_on, tx.now)
+    await tell_registrars(tx, application, "submitted")
+    await _put_right(tx, application, Text("撤回不予批准{}的决定", "Take back the refusal of {}"))
     return application
 
 
-async def _put_right(work: Work, application: Application, title: Text) -> None:
+async def _put_right(tx: Transaction, application: Application, title: Text) -> None:
     """Ask the second registrar, save the application, and write to the address in it. ``title``: with a place for the name."""
     unit, earlier = application.particulars, application.earlier_refusals[-1]
     question = Question(
@@ -54,10 +54,10 @@ async def _put_right(work: Work, application: Application, title: Text) -> None:
         members=(application.member_id,) if application.member_id else (),
         parties=application.parties | application.cancellation_deciders,
     )
-    if second := await ask_second(work, question):
+    if second := await require_approval(tx, question):
         application.handlers |= {second}
-    await store.save_application(work, application)
-    await work.announce(
+    await store.save_application(tx, application)
+    await tx.publish(
         RefusalCorrected(
             application_id=application.id,
             email=unit.contact_email,

@@ -8,7 +8,7 @@ from sqlalchemy import Row
 from services.membership.applications.errors import ReasonsMissing
 from services.membership.bulletins.domain import ONE_DAY
 from services.membership.mandates import store, usecases
-from services.membership.mandates.api.representatives import CurrentMandatesDesk, MandatesDesk
+from services.membership.mandates.api.representatives import CurrentMandatesContext, MandatesContext
 from services.membership.mandates.domain import actions_on_codes
 from services.membership.mandates.errors import (
     AllRepresented,
@@ -28,7 +28,7 @@ from services.membership.mandates.schemas import (
 from services.membership.members.domain.extras import OF_UNIT
 from services.membership.members.errors import SecondRegistrarNeeded
 from services.membership.register.api import REGISTRAR, REGISTRAR_OF_PUBLIC, MemberId
-from services.membership.register.domain.rules import kept_from_concerned
+from services.membership.register.domain.rules import withheld_from_concerned
 from services.membership.register.errors import (
     MandateTermNotValid,
     NotMember,
@@ -43,7 +43,7 @@ from shared.http.access import SIGNED_IN
 from shared.http.declarations import declares
 from shared.http.dependencies import id_path
 from shared.http.paging import CurrentPager, Page
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.http.spreadsheet import CSV, as_csv
 from shared.http.views import SubjectOut
 from shared.http.withheld import WithheldOut
@@ -54,7 +54,7 @@ from shared.kernel.versions import Outdated
 
 ImportId = Annotated[str, id_path("imp")]
 
-router = APIRouter(prefix="/v1", tags=["representatives"], route_class=WorkRoute)
+router = APIRouter(prefix="/v1", tags=["representatives"], route_class=ServiceRoute)
 
 BatchId = Annotated[str, id_path("clm")]
 COLUMNS = (
@@ -74,20 +74,20 @@ CODES_RESPONSE: dict[int | str, Any] = {201: {"content": {CSV: {"schema": {"type
 )
 @declares(NotFound, NotMember, Outdated, ReasonsMissing)
 async def issue_claim_code(
-    member_id: MemberId, desk: CurrentMandatesDesk, body: IssueClaimCode | None = None
+    member_id: MemberId, ctx: CurrentMandatesContext, body: IssueClaimCode | None = None
 ) -> ClaimCodeOut:
     """The code is shown once and works once, after a second registrar has released it (house rule `organ.four_eyes`).
 
     If the member has a representative who can act for it, reasons are required, and the member gets a notice at once. The
     code stops working if the register gets another legal representative, so enter a new name first.
     """
-    lifetime, reasons = desk.settings.claim_code_lifetime, body.reasons if body else None
+    lifetime, reasons = ctx.settings.claim_code_lifetime, body.reasons if body else None
     issued, code = await usecases.issue_claim_code(
-        desk.work, member_id, desk.own_subject, lifetime, reasons
+        ctx.tx, member_id, ctx.own_subject, lifetime, reasons
     )
     is_released = issued.released_by is not None
     view = ClaimCodeOut.from_row(issued, object="claim_code", code=code, is_released=is_released)
-    return desk.once(view)
+    return ctx.once(view)
 
 
 @router.post(
@@ -99,12 +99,12 @@ async def issue_claim_code(
     responses=CODES_RESPONSE,
 )
 @declares(AllRepresented, Outdated, location=True)
-async def issue_claim_codes(import_id: ImportId, desk: CurrentMandatesDesk) -> Response:
+async def issue_claim_codes(import_id: ImportId, ctx: CurrentMandatesContext) -> Response:
     """A CSV file with a code for each member of the list for which no one can act yet. Earlier codes stay valid.
 
     A second registrar releases all at once.
     """
-    return await _issue(desk, import_id=import_id)
+    return await _issue(ctx, import_id=import_id)
 
 
 @router.post(
@@ -116,27 +116,27 @@ async def issue_claim_codes(import_id: ImportId, desk: CurrentMandatesDesk) -> R
     responses=CODES_RESPONSE,
 )
 @declares(AllRepresented, Outdated, location=True)
-async def issue_missing_claim_codes(body: IssueClaimCodes, desk: CurrentMandatesDesk) -> Response:
+async def issue_missing_claim_codes(body: IssueClaimCodes, ctx: CurrentMandatesContext) -> Response:
     """A CSV file with a code for each member for which no one can act yet. Earlier codes stay valid, unless you end them.
 
     A second registrar releases all at once.
     """
-    return await _issue(desk, also_again=body.also_again, ends_earlier=body.ends_earlier)
+    return await _issue(ctx, also_again=body.also_again, ends_earlier=body.ends_earlier)
 
 
 @router.get("/claim-codes", dependencies=[Depends(REGISTRAR)], summary="Issued claim codes")
-async def list_claim_codes(desk: CurrentMandatesDesk, pager: CurrentPager) -> Page[ClaimCodesOut]:
+async def list_claim_codes(ctx: CurrentMandatesContext, pager: CurrentPager) -> Page[ClaimCodesOut]:
     """Latest first, without the codes themselves. Codes that were issued together are one item."""
-    own = await _concerning(desk)
-    return await pager.page(desk.reading, store.BATCHES, lambda row: _batch(row, desk, own))
+    own = await _concerning(ctx)
+    return await pager.page(ctx.db, store.BATCHES, lambda row: _batch(row, ctx, own))
 
 
 @router.get(
     "/claim-codes/{batch_id}", dependencies=[Depends(REGISTRAR)], summary="One issue of claim codes"
 )
-async def read_claim_codes(batch_id: BatchId, desk: CurrentMandatesDesk) -> ClaimCodesOut:
+async def read_claim_codes(batch_id: BatchId, ctx: CurrentMandatesContext) -> ClaimCodesOut:
     """Who issued and released the codes, and why."""
-    return _batch(await store.get_batch(desk.reading, batch_id), desk, await _concerning(desk))
+    return _batch(await store.get_batch(ctx.db, batch_id), ctx, await _concerning(ctx))
 
 
 @router.get(
@@ -145,11 +145,11 @@ async def read_claim_codes(batch_id: BatchId, desk: CurrentMandatesDesk) -> Clai
     summary="Whom a release appoints",
 )
 async def list_named_representatives(
-    batch_id: BatchId, desk: CurrentMandatesDesk, pager: CurrentPager
+    batch_id: BatchId, ctx: CurrentMandatesContext, pager: CurrentPager
 ) -> Page[NamedRepresentativeOut]:
     """The people whom a list of members names by e-mail address."""
-    await store.get_batch(desk.reading, batch_id)
-    return await pager.page(desk.reading, store.NAMED, _named, batch_id=batch_id, day=None)
+    await store.get_batch(ctx.db, batch_id)
+    return await pager.page(ctx.db, store.NAMED, _named, batch_id=batch_id, day=None)
 
 
 @router.post(
@@ -167,13 +167,13 @@ async def list_named_representatives(
     SecondRegistrarNeeded,
     SubjectHasMandate,
 )
-async def release_claim_codes(batch_id: BatchId, desk: CurrentMandatesDesk) -> ClaimCodesOut:
+async def release_claim_codes(batch_id: BatchId, ctx: CurrentMandatesContext) -> ClaimCodesOut:
     """Another registrar than the issuer agrees. The codes can be used from now on.
 
     Whom a list of members names by e-mail address becomes the legal representative at once. `not_appointed` says who did not, and why.
     """
-    await usecases.release_claim_codes(desk.work, batch_id, desk.own_subject)
-    return await read_claim_codes(batch_id, desk)
+    await usecases.release_claim_codes(ctx.tx, batch_id, ctx.own_subject)
+    return await read_claim_codes(batch_id, ctx)
 
 
 @router.post(
@@ -197,33 +197,31 @@ async def release_claim_codes(batch_id: BatchId, desk: CurrentMandatesDesk) -> C
     etag=True,
     location=True,
 )
-async def claim_membership(body: Claim, desk: CurrentMandatesDesk) -> RepresentativeOut:
+async def claim_membership(body: Claim, ctx: CurrentMandatesContext) -> RepresentativeOut:
     """The caller becomes a representative of the member: with a registrar's code, its legal representative."""
-    member, mandate = await usecases.claim_membership(
-        desk.work, body.code, desk.own_subject, body.name
-    )
-    return desk.representative(member, mandate, created=True)
+    member, mandate = await usecases.claim_membership(ctx.tx, body.code, ctx.own_subject, body.name)
+    return ctx.representative(member, mandate, created=True)
 
 
-async def _issue(desk: MandatesDesk, **which: Any) -> Response:
-    lifetime = desk.settings.claim_code_lifetime
-    issued = await usecases.issue_claim_codes(desk.work, desk.own_subject, lifetime, **which)
+async def _issue(ctx: MandatesContext, **which: Any) -> Response:
+    lifetime = ctx.settings.claim_code_lifetime
+    issued = await usecases.issue_claim_codes(ctx.tx, ctx.own_subject, lifetime, **which)
     rows = (
         (
             *(unit.legal_name_zh, unit.identifier, unit.legal_representative, unit.id, text),
-            *(code.expires_at.isoformat(), civil_day(code.expires_at, desk.work.zone) - ONE_DAY),
+            *(code.expires_at.isoformat(), civil_day(code.expires_at, ctx.tx.zone) - ONE_DAY),
             *(
                 unit.legal_name_en,
                 unit.contact_email,
                 unit.contact_phone,
-                f"{desk.url}/zh/mandates",
+                f"{ctx.url}/zh/mandates",
             ),
             *((unit.extras or {}).get(name) for name in OF_UNIT),
         )
         for unit, (code, text) in issued
     )
     _, (first, _) = issued[0]
-    where = f"{desk.url}/v1/claim-codes/{first.batch_id}"
+    where = f"{ctx.url}/v1/claim-codes/{first.batch_id}"
     headers = {"Cache-Control": "no-store", "Location": where}
     return Response(as_csv(COLUMNS, rows), 201, media_type=f"{CSV}; charset=utf-8", headers=headers)
 
@@ -238,28 +236,28 @@ def _named(row: Row[Any]) -> NamedRepresentativeOut:
     )
 
 
-async def _concerning(desk: MandatesDesk) -> frozenset[str]:
+async def _concerning(ctx: MandatesContext) -> frozenset[str]:
     """The batches in which the registrar has an interest."""
-    await desk.read_rules()
+    await ctx.read_rules()
     return (
-        await second_registrar.batches_about(desk.reading, list(desk.interests))
-        if desk.interests
+        await second_registrar.batches_about(ctx.db, list(ctx.interests))
+        if ctx.interests
         else frozenset()
     )
 
 
-def _batch(row: Row[Any], desk: MandatesDesk, own: frozenset[str]) -> ClaimCodesOut:
+def _batch(row: Row[Any], ctx: MandatesContext, own: frozenset[str]) -> ClaimCodesOut:
     is_empty = not row.codes and not row.addresses
     allowed, withheld = actions_on_codes(
-        desk.own_subject, row.issued_by, row.released_by, is_empty=is_empty
+        ctx.own_subject, row.issued_by, row.released_by, is_empty=is_empty
     )
-    allowed, withheld = kept_from_concerned(
+    allowed, withheld = withheld_from_concerned(
         "release", allowed, withheld, is_concerned=row.id in own
     )
     return ClaimCodesOut.from_row(
         row,
         object="claim_codes",
-        url=f"{desk.url}/v1/claim-codes/{row.id}",
+        url=f"{ctx.url}/v1/claim-codes/{row.id}",
         allowed_actions=allowed,
         withheld_actions=WithheldOut.all_of(withheld),
         member_id=row.member_id if row.codes == 1 else None,

@@ -8,14 +8,14 @@ from pydantic import Field
 
 from services.membership.mandates import store
 from services.membership.mandates.schemas import MANDATE, MandateOut
-from services.membership.members.api import CurrentDesk
+from services.membership.members.api import CurrentContext
 from services.membership.register.domain.mandate import powers_of
 from shared.http.access import SIGNED_IN
-from shared.http.route import WorkRoute
+from shared.http.route import ServiceRoute
 from shared.http.views import SUBJECT, SubjectOut, View, shown
 from shared.kernel.actor import Actor, Role, Scope
 
-router = APIRouter(prefix="/v1/me", tags=["representatives"], route_class=WorkRoute)
+router = APIRouter(prefix="/v1/me", tags=["representatives"], route_class=ServiceRoute)
 
 _UNIT: dict[str, Any] = {**MANDATE, "may_read": sorted(Scope), "may_do": sorted(Scope)}
 
@@ -49,19 +49,19 @@ class MeOut(View):
 
 
 @router.get("", dependencies=[Depends(SIGNED_IN)], summary="Who you are, and what you may do")
-async def read_me(desk: CurrentDesk) -> MeOut:
+async def read_me(ctx: CurrentContext) -> MeOut:
     """For the first page of a portal. What you can do with one object now is in its `allowed_actions`."""
-    me = desk.own_subject
-    held = await desk.reading.rows(store.MANDATES_HELD, subject=me, day=None)
-    in_office = await desk.reading.value(
+    me = ctx.own_subject
+    held = await ctx.db.rows(store.MANDATES_HELD, subject=me, day=None)
+    in_office = await ctx.db.value(
         "SELECT name FROM officers WHERE subject = :subject", subject=str(me)
     )
     names = [in_office, *(row.name for row in reversed(held))]
     return MeOut(
         subject=SubjectOut.of(me),
         name=next(filter(None, names), None),
-        roles=sorted(desk.actor.roles),
-        mandates=[_mandate(row, desk.actor) for row in held],
+        roles=sorted(ctx.actor.roles),
+        mandates=[_mandate(row, ctx.actor) for row in held],
     )
 
 

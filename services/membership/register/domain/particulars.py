@@ -32,8 +32,8 @@ _DASHES = re.compile("[\u2010-\u2015]")
 
 def check_name(field: str, text: str) -> Iterator[Problem]:
     """The problems of ``text`` as a name or as another line of text that is shown or exported."""
-    for fault in problems_of_name(text):
-        yield Problem(field, fault)
+    for error in problems_of_name(text):
+        yield Problem(field, error)
 
 
 def check_email(field: str, text: str) -> Iterator[Problem]:

@@ -15,7 +15,7 @@ from services.membership.register.errors import (
     PeriodsWouldOverlap,
     ReadmissionDayMissing,
 )
-from shared.kernel.credit_code import fault_of_identifier, normalised
+from shared.kernel.credit_code import identifier_error, normalised
 from shared.kernel.lifecycle import Withheld
 from shared.kernel.pending import OfficerIsConcerned
 
@@ -100,13 +100,13 @@ def checked_identifier(text: str, *pointers: str, is_confirmed: bool = False) ->
     Some certificates show a code whose check digit is wrong. It counts if a registrar has confirmed it (``is_confirmed``).
     """
     number = normalised(text)
-    reason = fault_of_identifier(number)
+    reason = identifier_error(number)
     if reason is not None and not (is_confirmed and reason == "check digit"):
         raise IdentifierNotValid(reason=reason, pointers=pointers)
     return number
 
 
-def kept_from_concerned(
+def withheld_from_concerned(
     action: str, allowed: Sequence[str], withheld: Withheld, *, is_concerned: bool
 ) -> tuple[list[str], Withheld]:
     """What a registrar can do, and what another one must, if ``action`` is the second one's."""

@@ -5,13 +5,13 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from shared.db.rows import from_rows
-from shared.db.transaction import Reading
+from shared.db.transaction import Reader
 from shared.kernel.actor import Subject
 
 
-async def interests_of(reading: Reading, officer: Subject) -> frozenset[str]:
+async def interests_of(db: Reader, officer: Subject) -> frozenset[str]:
     """The units of which an officer holds any mandate, will hold one, or held one when they left."""
-    rows = await reading.rows(
+    rows = await db.rows(
         """
         SELECT m.member_id FROM mandates m JOIN periods p ON p.id = m.period_id
         WHERE m.subject = :officer
@@ -23,18 +23,18 @@ async def interests_of(reading: Reading, officer: Subject) -> frozenset[str]:
     return frozenset(row.member_id for row in rows)
 
 
-async def units_of_unreleased(reading: Reading, batch_id: str) -> list[str]:
+async def units_of_unreleased(db: Reader, batch_id: str) -> list[str]:
     """The units for which a batch has a claim code that waits for its release."""
-    rows = await reading.rows(
+    rows = await db.rows(
         "SELECT member_id FROM claim_codes WHERE batch_id = :batch_id AND released_by IS NULL AND superseded_at IS NULL",
         batch_id=batch_id,
     )
     return [row.member_id for row in rows]
 
 
-async def batches_about(reading: Reading, units: Sequence[str]) -> frozenset[str]:
+async def batches_about(db: Reader, units: Sequence[str]) -> frozenset[str]:
     """The batches that have a claim code for one of these units, which waits for its release."""
-    rows = await reading.rows(
+    rows = await db.rows(
         "SELECT batch_id FROM claim_codes WHERE member_id = ANY(:units) AND released_by IS NULL AND superseded_at IS NULL",
         units=list(units),
     )
@@ -53,14 +53,14 @@ class WaitingEntry:
     legal_name_en: str | None
 
 
-async def waiting_entries(reading: Reading) -> list[WaitingEntry]:
+async def waiting_entries(db: Reader) -> list[WaitingEntry]:
     """All that waits: its ``path``, ``since`` when, the ``units`` concerned, and the names of the first, unless there are many.
 
     ``entered_by`` is a subject as text.
     """
     return from_rows(
         WaitingEntry,
-        await reading.rows(
+        await db.rows(
             """
         WITH entries AS (
             SELECT 'members/' || id AS path, updated_at AS since, ARRAY[id, correction ->> 'exchanged_with']::text[] AS units, id AS named,

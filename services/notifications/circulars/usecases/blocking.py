@@ -13,16 +13,16 @@ from services.notifications.circulars.errors import RosterNotReady
 from services.notifications.circulars.store import blocking, circulars, reach
 from services.notifications.circulars.store.replies import erase_slip
 from services.notifications.circulars.tables import CIRCULAR_FILES
-from services.notifications.mail.store import letters
+from services.notifications.mail.store import emails
 from services.notifications.notices.domain.log_entry import entry_of_notice
 from services.notifications.notices.domain.notice import AudienceKind, Notice
 from services.notifications.notices.store import notices
 from shared.contracts.base import Event, units_by_event
 from shared.contracts.membership import BulletinPublished
 from shared.contracts.notifications import CircularBlocked, CircularCorrected
-from shared.db.pending import ask_second
+from shared.db.pending import require_approval
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.transaction import Reading, Work
+from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Role
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
@@ -34,9 +34,9 @@ UNITS = 3_000
 """So many fit into an event beside the longest reasons."""
 
 
-async def block_text(work: Work, circular_id: str, reasons: str) -> Circular:
+async def block_text(tx: Transaction, circular_id: str, reasons: str) -> Circular:
     """Erase the text of an issued circular, also in corrections that have the same one. It needs a second officer."""
-    circular, editions = await _with_editions(work, circular_id)
+    circular, editions = await _with_editions(tx, circular_id)
     check_not_blocked(circular.blocked)
     same = [
         one
@@ -44,80 +44,82 @@ async def block_text(work: Work, circular_id: str, reasons: str) -> Circular:
         if one.content.body == circular.content.body and not one.is_text_blocked
     ]
     ids = [one.id for one in editions], [one.id for one in same]
-    await blocking.erase_responses(work, *ids, circular.content.body, instead_of_text(reasons))
+    await blocking.erase_responses(tx, *ids, circular.content.body, instead_of_text(reasons))
     for one in same:
         if one.issued_at:
-            digest = entry_of_notice(await blocking.notice_about(work, one.id)).digest
-            one.note_block(Block(sha256=digest, reasons=reasons, blocked_at=work.now))
-        one.block_text(reasons, work.now)
-        await blocking.erase_text(work, one.id, one.content.body)
-        await erase_slip(work, one.id)
-    await _block(work, circular, same, reasons, None)
+            digest = entry_of_notice(await blocking.notice_about(tx, one.id)).digest
+            one.note_block(Block(sha256=digest, reasons=reasons, blocked_at=tx.now))
+        one.block_text(reasons, tx.now)
+        await blocking.erase_text(tx, one.id, one.content.body)
+        await erase_slip(tx, one.id)
+    await _block(tx, circular, same, reasons, None)
     return circular
 
 
-async def block_document(work: Work, circular_id: str, document_id: str, reasons: str) -> Circular:
+async def block_document(
+    tx: Transaction, circular_id: str, document_id: str, reasons: str
+) -> Circular:
     """Erase a file of an issued circular, and the copies of it that corrections have. It needs a second officer."""
-    circular, editions = await _with_editions(work, circular_id)
+    circular, editions = await _with_editions(tx, circular_id)
     check_not_blocked(circular.blocked, document_id)
-    file, same = await CIRCULAR_FILES.get(work, document_id, circular_id=circular_id), {}
+    file, same = await CIRCULAR_FILES.get(tx, document_id, circular_id=circular_id), {}
     for one in editions:
-        for copy in await circulars.documents_of(work, one.id):
+        for copy in await circulars.documents_of(tx, one.id):
             if copy.sha256 == file.sha256:
-                await CIRCULAR_FILES.delete(work, copy.id)
+                await CIRCULAR_FILES.delete(tx, copy.id)
                 about = {"document_id": copy.id, "file_name": copy.title, "sha256": copy.sha256}
-                one.note_block(Block(**about, reasons=reasons, blocked_at=work.now))
+                one.note_block(Block(**about, reasons=reasons, blocked_at=tx.now))
                 same[one.id] = one
-    await _block(work, circular, list(same.values()), reasons, file.title)
+    await _block(tx, circular, list(same.values()), reasons, file.title)
     return circular
 
 
-async def read_circular(reading: Reading, circular_id: str, actor: Actor) -> Circular:
+async def read_circular(db: Reader, circular_id: str, actor: Actor) -> Circular:
     """A circular that ``actor`` can read. Officers who can approve a block read it while the request waits. Raises NotFound."""
     if not actor.roles or actor.has(Role.SECRETARY):
-        return await reach.get_circular(reading, circular_id, actor)
-    if not await blocking.is_block_waiting(reading, circular_id):
+        return await reach.get_circular(db, circular_id, actor)
+    if not await blocking.is_block_waiting(db, circular_id):
         raise NotFound
-    return await reach.get_any_circular(reading, circular_id)
+    return await reach.get_any_circular(db, circular_id)
 
 
-async def _with_editions(work: Work, circular_id: str) -> tuple[Circular, list[Circular]]:
-    editions = await blocking.lock_editions(work, circular_id)
+async def _with_editions(tx: Transaction, circular_id: str) -> tuple[Circular, list[Circular]]:
+    editions = await blocking.lock_editions(tx, circular_id)
     circular = next((one for one in editions if one.id == circular_id), None)
     if circular is None:
         raise NotFound
-    circular.begin_blocking(work.now)
-    if not (await notices.roster_at_issue(work)).register_version:
+    circular.begin_blocking(tx.now)
+    if not (await notices.roster_at_issue(tx)).register_version:
         raise RosterNotReady  # some who got it would not be told
     return circular, editions
 
 
 async def _block(
-    work: Work, circular: Circular, same: Sequence[Circular], reasons: str, file: str | None
+    tx: Transaction, circular: Circular, same: Sequence[Circular], reasons: str, file: str | None
 ) -> None:
     """Save the circulars that had the text or the ``file``, and tell each unit once. The question has no content, because it stays."""
     for one in same:
-        await circulars.save_circular(work, one)
-    sent = [await blocking.notice_about(work, one.id) for one in same if one.issued_at]
-    for some in units_by_event(sorted(await blocking.who_got(work, *sent)), UNITS):
+        await circulars.save_circular(tx, one)
+    sent = [await blocking.notice_about(tx, one.id) for one in same if one.issued_at]
+    for some in units_by_event(sorted(await blocking.who_got(tx, *sent)), UNITS):
         about = _about(circular) | {"file_name": file, "reasons": reasons}
-        await work.announce(CircularBlocked(**about, members=some))
+        await tx.publish(CircularBlocked(**about, members=some))
     zh, en = circular.content.title.zh, circular.content.title.en or circular.content.title.zh
     title = (
         Text(f"屏蔽通函《{zh}》的附件“{file}”", f"Block the file “{file}” of the circular “{en}”")
         if file
         else Text(f"屏蔽通函《{zh}》的正文", f"Block the text of the circular “{en}”")
     )
-    names = (f"{n.number or civil_day(n.issued_at, work.zone)} {n.title.zh}" for n in sent)
+    names = (f"{n.number or civil_day(n.issued_at, tx.zone)} {n.title.zh}" for n in sent)
     changes = tuple(
         Change(Text("所涉通函", "Blocked in the circular"), None, name) for name in names
     )
     roles = frozenset({Role.SECRETARY, Role.REGISTRAR})
-    await ask_second(work, Question(title=title, changes=changes, roles=roles))
+    await require_approval(tx, Question(title=title, changes=changes, roles=roles))
 
 
 async def tell_of_correction(
-    work: Work, corrected: Circular, correction: Notice, mistake: str | None
+    tx: Transaction, corrected: Circular, correction: Notice, mistake: str | None
 ) -> None:
     """Tell those who got ``corrected``, and do not get its ``correction``, what was wrong.
 
@@ -126,14 +128,14 @@ async def tell_of_correction(
     """
     earlier = [corrected]
     if correction.audience.kind is not AudienceKind.MEMBERS:
-        editions = await blocking.lock_editions(work, corrected.id)
+        editions = await blocking.lock_editions(tx, corrected.id)
         earlier = [one for one in editions if one.corrected_by]
-    got = await blocking.who_got(work, *[await blocking.notice_about(work, e.id) for e in earlier])
-    reached = sorted(await blocking.who_got(work, correction))
-    absent = set((await notices.roster_at_issue(work, reached)).absent)
+    got = await blocking.who_got(tx, *[await blocking.notice_about(tx, e.id) for e in earlier])
+    reached = sorted(await blocking.who_got(tx, correction))
+    absent = set((await notices.roster_at_issue(tx, reached)).absent)
     got -= {unit for place, unit in enumerate(reached) if place not in absent}
     for some in units_by_event(sorted(got), UNITS):
-        await work.announce(CircularCorrected(**_about(corrected), mistake=mistake, members=some))
+        await tx.publish(CircularCorrected(**_about(corrected), mistake=mistake, members=some))
 
 
 def _about(circular: Circular) -> dict[str, Any]:
@@ -146,20 +148,20 @@ def _about(circular: Circular) -> dict[str, Any]:
     }
 
 
-async def write_to_those_who_left(work: Work, event: Event) -> None:
+async def write_to_those_who_left(tx: Transaction, event: Event) -> None:
     """Send the notice about ``event``, which puts a mistake right, to the last address of the units that got it and have left."""
     wrong = None
     if isinstance(event, BulletinPublished):
         if event.erratum_of is None:
             return
         link = f"/v1/bulletins/{event.erratum_of}"
-        wrong = await blocking.notices_with_link(work, event.type, link)
-    notice = await blocking.notice_about(work, event.aggregate_id, event.type, work.event_id)
-    units = await blocking.who_got(work, *([notice] if wrong is None else wrong))
+        wrong = await blocking.notices_with_link(tx, event.type, link)
+    notice = await blocking.notice_about(tx, event.aggregate_id, event.type, tx.event_id)
+    units = await blocking.who_got(tx, *([notice] if wrong is None else wrong))
     texts = [(notice.title.zh, notice.body.zh), (notice.title.en or "", notice.body.en or "")]
-    due_at = (await rulebook_in_force(work)).office_time(work.now, work.zone)
-    for row in await blocking.last_addresses(work, sorted(units), notice.category.value):
-        if not await letters.has_last_letter(work, notice.id, row.member_id, row.address):
+    due_at = (await rulebook_in_force(tx)).office_time(tx.now, tx.zone)
+    for row in await blocking.last_addresses(tx, sorted(units), notice.category.value):
+        if not await emails.has_last_email(tx, notice.id, row.member_id, row.address):
             whose = {"member_id": row.member_id, "notice_id": notice.id}
             id = new_id("ltr")
-            await letters.add_letter(work, id, row.address, texts, notice.link, due_at, **whose)
+            await emails.add_email(tx, id, row.address, texts, notice.link, due_at, **whose)

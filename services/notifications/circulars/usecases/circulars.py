@@ -35,154 +35,154 @@ from shared.contracts.notifications import AcknowledgementDue, CircularNotSentTo
 from shared.db.files import StoredFile, Upload
 from shared.db.roster import watermark
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.transaction import Reading, Work
+from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Subject, subject_of
 from shared.kernel.ids import new_id
 from shared.kernel.terms import civil_day, end_of
 from shared.kernel.versions import Expected
 
 
-async def draft_circular(work: Work, content: Content, slip: str | None = None) -> Circular:
+async def draft_circular(tx: Transaction, content: Content, slip: str | None = None) -> Circular:
     """Create a draft. Only the secretary sees a circular before its issue."""
-    await _check_sector(work, content)
+    await _check_sector(tx, content)
     circular = Circular(
-        new_id("cir"), replace(content, mistake=None), created_at=work.now, updated_at=work.now
+        new_id("cir"), replace(content, mistake=None), created_at=tx.now, updated_at=tx.now
     )
     circular.ask(slip)
-    await circulars.save_circular(work, circular)
+    await circulars.save_circular(tx, circular)
     return circular
 
 
 async def edit_circular(
-    work: Work, circular_id: str, content: Content, expected: Expected, slip: str | None = None
+    tx: Transaction, circular_id: str, content: Content, expected: Expected, slip: str | None = None
 ) -> Circular:
     """Replace the content of a draft. ``slip``: its reply slip, empty for none, or None to keep it."""
-    circular = await _lock_expected(work, circular_id, expected)
-    await _check_sector(work, content)
-    circular.edit(content, work.now)
+    circular = await _lock_expected(tx, circular_id, expected)
+    await _check_sector(tx, content)
+    circular.edit(content, tx.now)
     circular.ask(circular.reply_slip if slip is None else slip)
-    await circulars.save_circular(work, circular)
+    await circulars.save_circular(tx, circular)
     return circular
 
 
-async def preview_circular(reading: Reading, circular_id: str) -> Preview:
+async def preview_circular(db: Reader, circular_id: str) -> Preview:
     """Preview the notice of a circular and the number of members that it would go to."""
-    found = await reach.get_reach(reading, circular_id)
+    found = await reach.get_reach(db, circular_id)
     preview = found.circular.preview(
         register_version=found.watermark,
         reach=found.addressed,
-        rulebook=await rulebook_in_force(reading),
+        rulebook=await rulebook_in_force(db),
         today=found.today,
     )
-    titles = [row.title for row in await documents_of(reading, circular_id)]
+    titles = [row.title for row in await documents_of(db, circular_id)]
     return replace(preview, body=with_documents(preview.body, titles))
 
 
 async def schedule_circular(
-    work: Work, circular_id: str, issue_at: datetime, actor: Actor, expected: Expected
+    tx: Transaction, circular_id: str, issue_at: datetime, actor: Actor, expected: Expected
 ) -> Circular:
     """Schedule the issue of a circular. It goes to the members at that time."""
-    circular = await _lock_expected(work, circular_id, expected)
-    circular.check_days(civil_day(issue_at, work.zone))
-    circular.schedule(issue_at, subject_of(actor), work.now)
-    await circulars.save_circular(work, circular)
+    circular = await _lock_expected(tx, circular_id, expected)
+    circular.check_days(civil_day(issue_at, tx.zone))
+    circular.schedule(issue_at, subject_of(actor), tx.now)
+    await circulars.save_circular(tx, circular)
     return circular
 
 
-async def unschedule_circular(work: Work, circular_id: str, expected: Expected) -> Circular:
+async def unschedule_circular(tx: Transaction, circular_id: str, expected: Expected) -> Circular:
     """Make a scheduled circular a draft again."""
-    circular = await _lock_expected(work, circular_id, expected)
-    circular.unschedule(work.now)
-    await circulars.save_circular(work, circular)
+    circular = await _lock_expected(tx, circular_id, expected)
+    circular.unschedule(tx.now)
+    await circulars.save_circular(tx, circular)
     return circular
 
 
-async def discard_circular(work: Work, circular_id: str, expected: Expected) -> Circular:
+async def discard_circular(tx: Transaction, circular_id: str, expected: Expected) -> Circular:
     """Discard a draft. If it was a correction, another correction is then possible."""
-    circular = await _lock_expected(work, circular_id, expected)
-    circular.discard(work.now)
-    await circulars.save_circular(work, circular)
+    circular = await _lock_expected(tx, circular_id, expected)
+    circular.discard(tx.now)
+    await circulars.save_circular(tx, circular)
     if circular.corrects is not None:
-        corrected = await circulars.lock_circular(work, circular.corrects)
-        corrected.note_correction_discarded(work.now)
-        await circulars.save_circular(work, corrected)
+        corrected = await circulars.lock_circular(tx, circular.corrects)
+        corrected.note_correction_discarded(tx.now)
+        await circulars.save_circular(tx, corrected)
     return circular
 
 
 async def correct_circular(
-    work: Work, circular_id: str, expected: Expected, mistake: str | None = None
+    tx: Transaction, circular_id: str, expected: Expected, mistake: str | None = None
 ) -> Circular:
     """Create the draft of a correction, with the content of the issued circular."""
-    circular = await _lock_expected(work, circular_id, expected)
-    correction = circular.open_correction(new_id("cir"), work.now, work.zone, mistake)
-    await circulars.save_circular(work, circular)
-    await circulars.save_circular(work, correction)
-    await copy_documents(work, circular_id, correction.id)
+    circular = await _lock_expected(tx, circular_id, expected)
+    correction = circular.open_correction(new_id("cir"), tx.now, tx.zone, mistake)
+    await circulars.save_circular(tx, circular)
+    await circulars.save_circular(tx, correction)
+    await copy_documents(tx, circular_id, correction.id)
     return correction
 
 
-async def add_document(work: Work, circular_id: str, title: str, upload: Upload) -> StoredFile:
+async def add_document(tx: Transaction, circular_id: str, title: str, upload: Upload) -> StoredFile:
     """Add a file to a draft. Returns its row."""
-    circular = await circulars.lock_circular(work, circular_id)
-    circular.check_takes_document(len(await documents_of(work, circular_id)))
-    return await CIRCULAR_FILES.add(work, title, upload, circular_id=circular_id)
+    circular = await circulars.lock_circular(tx, circular_id)
+    circular.check_takes_document(len(await documents_of(tx, circular_id)))
+    return await CIRCULAR_FILES.add(tx, title, upload, circular_id=circular_id)
 
 
-async def delete_document(work: Work, circular_id: str, document_id: str) -> None:
+async def delete_document(tx: Transaction, circular_id: str, document_id: str) -> None:
     """Delete a file from a draft."""
-    (await circulars.lock_circular(work, circular_id)).check_takes_document(0)
-    await CIRCULAR_FILES.delete(work, document_id, circular_id=circular_id)
+    (await circulars.lock_circular(tx, circular_id)).check_takes_document(0)
+    await CIRCULAR_FILES.delete(tx, document_id, circular_id=circular_id)
 
 
 async def issue_circular(
-    work: Work, circular_id: str, actor: Actor, expected: Expected
+    tx: Transaction, circular_id: str, actor: Actor, expected: Expected
 ) -> Circular:
     """Issue a circular now, with the next number, to the members at the roster's latest register version."""
-    circular = await _lock_expected(work, circular_id, expected)
-    await _issue(work, circular, subject_of(actor))
+    circular = await _lock_expected(tx, circular_id, expected)
+    await _issue(tx, circular, subject_of(actor))
     return circular
 
 
-async def issue_due_circular(work: Work) -> int:
+async def issue_due_circular(tx: Transaction) -> int:
     """Issue the scheduled circular that is due first. Returns 0 if none is due or the roster is not ready, else 1.
 
     Named units that have left get nothing, and the secretary is told. If nobody is left, the circular becomes a draft again and
     records the reason.
     """
-    circular = await circulars.lock_due_circular(work)
+    circular = await circulars.lock_due_circular(tx)
     if circular is None:
         return 0
     content = circular.content
     try:
-        async with work.savepoint():  # else a number could be used up without a circular
-            await _leave_out_former_members(work, circular)
-            await _issue(work, circular, circular.ordered_by)
+        async with tx.savepoint():  # else a number could be used up without a circular
+            await _leave_out_former_members(tx, circular)
+            await _issue(tx, circular, circular.ordered_by)
     except RosterNotReady:
         return 0
     except (NamedUnitsNotMembers, AcknowledgeByTooEarly) as refusal:
         circular.content = content  # with all units that the secretary named
-        circular.unschedule(work.now, refused=refusal.code)
-        await circulars.save_circular(work, circular)
+        circular.unschedule(tx.now, refused=refusal.code)
+        await circulars.save_circular(tx, circular)
     return 1
 
 
-async def _roster_for(work: Work, circular: Circular) -> RosterAtIssue:
+async def _roster_for(tx: Transaction, circular: Circular) -> RosterAtIssue:
     """A correction can name the units that got the mistake, also if they have left."""
     named = circular.content.audience.member_ids
-    roster = await notices.roster_at_issue(work, named)
+    roster = await notices.roster_at_issue(tx, named)
     if not (roster.absent and circular.corrects):
         return roster
-    got = (await circulars.lock_circular(work, circular.corrects)).content.audience.member_ids
+    got = (await circulars.lock_circular(tx, circular.corrects)).content.audience.member_ids
     return replace(roster, absent=tuple(i for i in roster.absent if named[i] not in got))
 
 
-async def _leave_out_former_members(work: Work, circular: Circular) -> None:
-    roster = await _roster_for(work, circular)
+async def _leave_out_former_members(tx: Transaction, circular: Circular) -> None:
+    roster = await _roster_for(tx, circular)
     if not roster.absent:
         return
     left = circular.leave_out(roster.absent)
-    names = await notices.names_of(work, left)
-    await work.announce(
+    names = await notices.names_of(tx, left)
+    await tx.publish(
         CircularNotSentToAll(
             circular_id=circular.id,
             units=[FormerUnit(member_id=unit, **names[unit]) for unit in left],
@@ -190,42 +190,42 @@ async def _leave_out_former_members(work: Work, circular: Circular) -> None:
     )
 
 
-async def remind_to_acknowledge(work: Work) -> int:
+async def remind_to_acknowledge(tx: Transaction) -> int:
     """Remind the members that have not acknowledged a circular, three days before the last day and the day after it.
 
     Returns 0 if no reminder is due or the roster is not ready, else 1.
     """
-    if not (await watermark(work)).is_whole:
+    if not (await watermark(tx)).is_whole:
         return 0
-    circular = await circulars.lock_circular_to_remind(work)
+    circular = await circulars.lock_circular_to_remind(tx)
     if circular is None:
         return 0
-    awaited = await reach.get_awaited(work, circular.id)
-    rulebook = await rulebook_in_force(work)
-    circular.remind_on = next_reminder(awaited.due_on, work.today, rulebook)
-    await circulars.save_circular(work, circular)
-    await ask_to_acknowledge(work, circular, awaited)
+    awaited = await reach.get_awaited(tx, circular.id)
+    rulebook = await rulebook_in_force(tx)
+    circular.remind_on = next_reminder(awaited.due_on, tx.today, rulebook)
+    await circulars.save_circular(tx, circular)
+    await ask_to_acknowledge(tx, circular, awaited)
     return 1
 
 
-async def remind_of_circular(work: Work, circular_id: str, expected: Expected) -> Circular:
+async def remind_of_circular(tx: Transaction, circular_id: str, expected: Expected) -> Circular:
     """Remind the members that have not acknowledged a circular. Raises NotAllowedNow, and RemindedToday."""
-    circular = await _lock_expected(work, circular_id, expected)
-    circular.remind(work.now)
-    if await circulars.was_reminded_today(work, circular_id):
-        midnight = end_of(work.today, work.zone)
-        raise RemindedToday(retry_after=ceil((midnight - work.now).total_seconds()))
-    await circulars.save_circular(work, circular)
-    await ask_to_acknowledge(work, circular, await reach.get_awaited(work, circular_id))
+    circular = await _lock_expected(tx, circular_id, expected)
+    circular.remind(tx.now)
+    if await circulars.was_reminded_today(tx, circular_id):
+        midnight = end_of(tx.today, tx.zone)
+        raise RemindedToday(retry_after=ceil((midnight - tx.now).total_seconds()))
+    await circulars.save_circular(tx, circular)
+    await ask_to_acknowledge(tx, circular, await reach.get_awaited(tx, circular_id))
     return circular
 
 
 async def ask_to_acknowledge(
-    work: Work, circular: Circular, awaited: AwaitedAcknowledgement
+    tx: Transaction, circular: Circular, awaited: AwaitedAcknowledgement
 ) -> None:
     """Remind the members that have not acknowledged the circular."""
-    units = await outstanding_units(work, circular.content.audience.kind, awaited.notice_id)
-    await work.announce(
+    units = await outstanding_units(tx, circular.content.audience.kind, awaited.notice_id)
+    await tx.publish(
         *(
             AcknowledgementDue(
                 circular_id=circular.id,
@@ -238,37 +238,37 @@ async def ask_to_acknowledge(
     )
 
 
-async def _lock_expected(work: Work, circular_id: str, expected: Expected) -> Circular:
-    circular = await circulars.lock_circular(work, circular_id)
+async def _lock_expected(tx: Transaction, circular_id: str, expected: Expected) -> Circular:
+    circular = await circulars.lock_circular(tx, circular_id)
     expected.check(circular.version)
     return circular
 
 
-async def _issue(work: Work, circular: Circular, by: Subject | None) -> None:
-    corrected = circular.corrects and await circulars.lock_circular(work, circular.corrects)
+async def _issue(tx: Transaction, circular: Circular, by: Subject | None) -> None:
+    corrected = circular.corrects and await circulars.lock_circular(tx, circular.corrects)
     number = None
     if circular.is_numbered:
-        number = (await notices.lock_number(work, CIRCULARS)).next()
-        await notices.save_number(work, number)
+        number = (await notices.lock_number(tx, CIRCULARS)).next()
+        await notices.save_number(tx, number)
     notice = circular.issue(
         new_id("ntc"),
         number,
         by,
-        roster=await _roster_for(work, circular),
-        rulebook=await rulebook_in_force(work),
-        now=work.now,
-        today=work.today,
+        roster=await _roster_for(tx, circular),
+        rulebook=await rulebook_in_force(tx),
+        now=tx.now,
+        today=tx.today,
     )
-    await circulars.save_circular(work, circular)
-    titles = [row.title for row in await documents_of(work, circular.id)]
-    await issue_notice(work, replace(notice, body=with_documents(notice.body, titles)))
+    await circulars.save_circular(tx, circular)
+    titles = [row.title for row in await documents_of(tx, circular.id)]
+    await issue_notice(tx, replace(notice, body=with_documents(notice.body, titles)))
     if corrected:
-        await keep_replies(work, corrected.id, notice)
-        corrected.note_correction_issued(work.now)
-        await circulars.save_circular(work, corrected)
-        await tell_of_correction(work, corrected, notice, circular.content.mistake)
+        await keep_replies(tx, corrected.id, notice)
+        corrected.note_correction_issued(tx.now)
+        await circulars.save_circular(tx, corrected)
+        await tell_of_correction(tx, corrected, notice, circular.content.mistake)
 
 
-async def _check_sector(work: Work, content: Content) -> None:
+async def _check_sector(tx: Transaction, content: Content) -> None:
     if content.audience.sector is not None:
-        (await rulebook_in_force(work)).check_sectors([content.audience.sector], "/audience/sector")
+        (await rulebook_in_force(tx)).check_sectors([content.audience.sector], "/audience/sector")

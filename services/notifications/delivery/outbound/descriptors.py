@@ -24,6 +24,6 @@ def affordable(fast: int, slow: int, limit: int) -> tuple[int, int]:
     return fast, max(1, min(slow, left - fast))
 
 
-def is_resource_error(fault: OSError) -> bool:
+def is_resource_error(error: OSError) -> bool:
     """True if this machine has run out of descriptors or memory, so that the receiver is not at fault."""
-    return fault.errno in _OUT_OF_RESOURCES
+    return error.errno in _OUT_OF_RESOURCES

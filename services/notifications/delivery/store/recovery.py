@@ -16,7 +16,7 @@ from services.notifications.notices.domain.message import VERIFICATION_REQUESTED
 from services.notifications.notices.store.audiences import was_addressed
 from services.notifications.notices.tables import notices
 from shared.db.base import IdText
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 from shared.kernel.ids import least_id, new_id
 
@@ -58,9 +58,9 @@ _IS_CHECK = (
 )
 
 
-async def newest_complete(work: Any) -> str:
+async def newest_complete(tx: Any) -> str:
     """The first message id that may still be missing, because a running transaction could commit a smaller one."""
-    since: datetime = await work.value("""
+    since: datetime = await tx.value("""
         SELECT coalesce(min(xact_start), clock_timestamp()) FROM pg_stat_activity
         WHERE datname = current_database() AND backend_xid IS NOT NULL
         """)
@@ -71,10 +71,10 @@ _ONE_AGAIN = text(f"{_AGAIN} WHERE d.id = :id AND NOT (d.status = 'pending' AND 
 """An ownership check that waits keeps its pauses, because its URL may belong to a stranger."""
 
 
-async def deliver_again(work: Work, delivery_id: str, endpoint_id: str) -> None:
+async def deliver_again(tx: Transaction, delivery_id: str, endpoint_id: str) -> None:
     """Send a delivery now, whether it has succeeded, has failed or waits for its next attempt."""
-    await _release_hold(work, endpoint_id)
-    await work.run(_ONE_AGAIN, id=delivery_id)
+    await _release_hold(tx, endpoint_id)
+    await tx.run(_ONE_AGAIN, id=delivery_id)
 
 
 _WAITING_AGAIN = text(
@@ -85,12 +85,12 @@ _WAITING_AGAIN = text(
 )
 
 
-async def id_before(work: Work, since: datetime) -> str:
+async def id_before(tx: Transaction, since: datetime) -> str:
     """The id after which the messages since an instant begin.
 
     Ids have the machine's time. An instant that only the test clock has reached is looked up in the messages.
     """
-    found = await work.row(
+    found = await tx.row(
         """
         SELECT (SELECT coalesce(max(id), :least) FROM webhook_messages WHERE id < earliest.id) AS id
         FROM webhook_messages AS earliest
@@ -104,18 +104,18 @@ async def id_before(work: Work, since: datetime) -> str:
     return str(found.id) if found else least_id("whm", since)
 
 
-async def end_pauses(work: Work, endpoint_ids: Sequence[str]) -> None:
+async def end_pauses(tx: Transaction, endpoint_ids: Sequence[str]) -> None:
     """Let the deliveries that wait after a failure leave as soon as their endpoints are active."""
-    await make_due(work, endpoint_ids)
-    await work.run(_WAITING_AGAIN, endpoints=endpoint_ids)
+    await make_due(tx, endpoint_ids)
+    await tx.run(_WAITING_AGAIN, endpoints=endpoint_ids)
 
 
-async def skip_waiting(work: Work, time: timedelta) -> None:
+async def skip_waiting(tx: Transaction, time: timedelta) -> None:
     """For the test clock: let ``time`` pass for webhooks that have failed, and for their endpoints.
 
     Leases end, because their runs would write the former ``failing_since`` back. Ownership checks keep their pauses.
     """
-    await work.run(
+    await tx.run(
         """
         WITH failing AS (
             UPDATE webhook_queues AS q
@@ -133,19 +133,19 @@ async def skip_waiting(work: Work, time: timedelta) -> None:
         """,
         time=time,
     )
-    work.wakes.add(Topic.DELIVERIES)
+    tx.wakes.add(Topic.DELIVERIES)
 
 
-async def _release_hold(work: Work, endpoint_id: str) -> None:
+async def _release_hold(tx: Transaction, endpoint_id: str) -> None:
     """Let an endpoint have requests now: the word of its owner is newer than the ``Retry-After`` of its receiver.
 
     Call it before deliveries are changed: ``endpoints/store.py`` has the lock order.
     """
-    await work.run(
+    await tx.run(
         "UPDATE webhook_queues SET held_until = NULL WHERE endpoint_id = :endpoint_id",
         endpoint_id=endpoint_id,
     )
-    await make_due(work, [endpoint_id])
+    await make_due(tx, [endpoint_id])
 
 
 _CHUNK = MESSAGES_OF_MEMBER.limit(CHUNK)
@@ -158,16 +158,16 @@ _RECOVERING = (
 )
 
 
-async def recover_endpoints(work: Work) -> int:
+async def recover_endpoints(tx: Transaction) -> int:
     """Deliver up to 1000 messages again to one endpoint that asked for it. Returns 0 if none did."""
-    endpoint = await work.row(_RECOVERING)
+    endpoint = await tx.row(_RECOVERING)
     if endpoint is None:
         return 0
-    rows = await work.rows(
+    rows = await tx.rows(
         _CHUNK,
         member_id=endpoint.member_id,
         after=endpoint.recovering_after,
-        before=await newest_complete(work),
+        before=await newest_complete(tx),
     )
     wanted = [
         row.id
@@ -176,9 +176,9 @@ async def recover_endpoints(work: Work) -> int:
         or not set(endpoint.event_types).isdisjoint(filters_matching(row.type))
     ]
     if wanted:
-        await _release_hold(work, endpoint.id)
+        await _release_hold(tx, endpoint.id)
         # Deliveries leave in the order of `next_attempt_at`, so it follows that of the messages.
-        await work.run(
+        await tx.run(
             """
             INSERT INTO webhook_deliveries (id, endpoint_id, message_id, status, created_at, next_attempt_at)
             SELECT id, :endpoint_id, message_id, 'pending', procedure_now(),
@@ -192,7 +192,7 @@ async def recover_endpoints(work: Work) -> int:
             ids=[new_id("dlv") for _ in wanted],
         )
     is_over = len(rows) < CHUNK
-    await work.run(
+    await tx.run(
         "UPDATE webhook_endpoints SET recovering_after = :last WHERE id = :endpoint_id",
         endpoint_id=endpoint.id,
         last=None if is_over else rows[-1].id,
@@ -200,10 +200,10 @@ async def recover_endpoints(work: Work) -> int:
     return max(1, len(wanted))
 
 
-async def hurry_webhooks(work: Work) -> int:
+async def hurry_webhooks(tx: Transaction) -> int:
     """Let webhooks that were due at once leave now, and end leases of deliverers that were killed. Returns the number of endpoints."""
     # What waits for longer from the beginning is for people, who get it in the morning.
-    rows = await work.rows(
+    rows = await tx.rows(
         """
         WITH late AS (
             UPDATE webhook_deliveries SET next_attempt_at = clock_timestamp()
@@ -220,5 +220,5 @@ async def hurry_webhooks(work: Work) -> int:
     )
     hurried = len(rows)
     if hurried:
-        work.wakes.add(Topic.DELIVERIES)
+        tx.wakes.add(Topic.DELIVERIES)
     return hurried

@@ -9,34 +9,34 @@ from services.notifications.endpoints.domain.endpoint import retired_last
 from services.notifications.notices.domain.message import Message, message_of_member_change
 from services.notifications.notices.wording import EVENT_TYPES
 from shared.contracts.membership import AccessionBasis, MemberAcceded, MemberEnded
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.ids import new_id
 from shared.kernel.terms import start_of
 
 
-async def create_member_webhooks(work: Work, events: Sequence[Any]) -> None:
+async def create_member_webhooks(tx: Transaction, events: Sequence[Any]) -> None:
     """Create the webhooks about ``events`` for the members concerned, and retire the endpoints of members that left.
 
     They go on if that was a mistake. A member without an endpoint reads its events at ``/v1/events``.
     """
-    known = await endpoints.endpoints_of(work, list({event.member_id for event in events}))
+    known = await endpoints.endpoints_of(tx, list({event.member_id for event in events}))
     to_send: list[Message] = []
     to_keep: list[Message] = []
     for event in events:
         of_member = [endpoint for endpoint in known if endpoint.member_id == event.member_id]
         if isinstance(event, MemberAcceded) and event.basis is AccessionBasis.REINSTATED:
-            for endpoint in retired_last(of_member, start_of(event.effective_on, work.zone)):
-                endpoint.revive(work.now)
-                await endpoints.save_endpoint(work, endpoint)
+            for endpoint in retired_last(of_member, start_of(event.effective_on, tx.zone)):
+                endpoint.revive(tx.now)
+                await endpoints.save_endpoint(tx, endpoint)
         data = event.model_dump(mode="json", include=set(EVENT_TYPES[event.type].example))
         about = "representatives" if "representative_id" in data else "history"
         link = f"/v1/members/{event.member_id}/{about}"
-        message = message_of_member_change(new_id("whm"), event.type, data, link, work.now)
+        message = message_of_member_change(new_id("whm"), event.type, data, link, tx.now)
         is_awaited = any(e.is_entitled and not e.is_mail for e in of_member)
         (to_send if is_awaited else to_keep).append(message)
         if isinstance(event, MemberEnded):
             for endpoint in of_member:
-                endpoint.retire(work.now)
-                await endpoints.save_endpoint(work, endpoint)
-    await messages.add_messages(work, *to_send)
-    await messages.add_messages(work, *to_keep, has_receivers=False)
+                endpoint.retire(tx.now)
+                await endpoints.save_endpoint(tx, endpoint)
+    await messages.add_messages(tx, *to_send)
+    await messages.add_messages(tx, *to_keep, has_receivers=False)

@@ -74,10 +74,10 @@ def returned_by(report: bytes) -> list[Returned]:
         if address and str(part["Action"]).strip().lower() == "failed":
             status, diagnostic = str(part["Status"] or ""), _diagnostic_in(part)
             # Some servers write 5.0.0 for everything, and the other server's answer below it.
-            said = _DIAGNOSTIC.sub("", diagnostic) if _VAGUE.match(status) else status
+            response = _DIAGNOSTIC.sub("", diagnostic) if _VAGUE.match(status) else status
             words = without_address(f"{status} {diagnostic}", address)
-            is_certain = names_no_such_address(said)
-            is_missing = is_certain or suggests_no_such_address(without_address(said, address))
+            is_certain = names_no_such_address(response)
+            is_missing = is_certain or suggests_no_such_address(without_address(response, address))
             found.append(Returned(address, words, is_certain, is_missing))
     return found
 

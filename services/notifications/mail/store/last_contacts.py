@@ -9,13 +9,13 @@ from services.notifications.endpoints.domain.lifecycle import EndpointStatus
 from services.notifications.endpoints.store import is_for_others
 from services.notifications.endpoints.tables import webhook_endpoints
 from services.notifications.notices.tables import notices
-from shared.db.transaction import Reading
+from shared.db.transaction import Reader
 from shared.kernel.actor import Issuer
 
 
-async def left_among(reading: Reading, units: Sequence[str]) -> list[str]:
+async def left_among(db: Reader, units: Sequence[str]) -> list[str]:
     """Those of ``units`` that were members, and are none now."""
-    rows = await reading.rows(
+    rows = await db.rows(
         """
         SELECT member_id FROM roster_periods WHERE member_id = ANY (:units)
         GROUP BY member_id HAVING every(left_version IS NOT NULL)
@@ -40,9 +40,9 @@ _ADDRESSES = (
 
 
 async def addresses_for(
-    reading: Reading, notice_id: str, units: Sequence[str], issuer: Issuer | None
+    db: Reader, notice_id: str, units: Sequence[str], issuer: Issuer | None
 ) -> dict[str, str | None]:
     """The last address of each of ``units`` that has one. None if the notice ``is_for_others`` than the person who reads it."""
     known_as = issuer and issuer.known_as
-    rows = await reading.rows(_ADDRESSES, notice_id=notice_id, units=list(units), issuer=known_as)
+    rows = await db.rows(_ADDRESSES, notice_id=notice_id, units=list(units), issuer=known_as)
     return {row.member_id: None if row.is_barred else row.url.removeprefix(MAILTO) for row in rows}

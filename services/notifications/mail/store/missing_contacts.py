@@ -11,7 +11,7 @@ from services.notifications.mail.domain.missing_contact import MissingContact
 from services.notifications.mail.tables import missing_contacts
 from shared.db.base import IdText
 from shared.db.rows import from_row, to_row
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 
 _ENDPOINT: Any = bindparam("endpoint_id", type_=IdText)
 _LOCK = (
@@ -19,15 +19,15 @@ _LOCK = (
 )
 
 
-async def lock_missing(work: Work, endpoint_id: str) -> MissingContact | None:
+async def lock_missing(tx: Transaction, endpoint_id: str) -> MissingContact | None:
     """What is known about the contact address, locked. None if no server has said that it does not exist."""
-    row = await work.row(_LOCK, endpoint_id=endpoint_id)
+    row = await tx.row(_LOCK, endpoint_id=endpoint_id)
     return None if row is None else from_row(MissingContact, row)
 
 
-async def taken_at(work: Work, endpoint_id: str, before: datetime) -> datetime | None:
+async def taken_at(tx: Transaction, endpoint_id: str, before: datetime) -> datetime | None:
     """When a server took the latest e-mail to the contact address that was sent ``before``."""
-    taken: datetime | None = await work.value(
+    taken: datetime | None = await tx.value(
         """
         SELECT max(a.started_at) FROM webhook_attempts a JOIN webhook_deliveries d ON d.id = a.delivery_id
         WHERE d.endpoint_id = :endpoint_id AND a.outcome = 'delivered' AND a.started_at < :before
@@ -38,9 +38,9 @@ async def taken_at(work: Work, endpoint_id: str, before: datetime) -> datetime |
     return taken
 
 
-async def save_missing(work: Work, contact: MissingContact) -> None:
+async def save_missing(tx: Transaction, contact: MissingContact) -> None:
     """Save what servers said about a contact address."""
-    await work.save(missing_contacts, to_row(missing_contacts, contact))
+    await tx.save(missing_contacts, to_row(missing_contacts, contact))
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,10 +59,10 @@ class SuspectContact:
     reached: int
 
 
-async def untold(work: Work) -> list[SuspectContact]:
+async def untold(tx: Transaction) -> list[SuspectContact]:
     """The contact addresses that may be dead, and of which the registrars have not heard."""
     # An address that is disabled without a refusal was disabled by the first release, which did not record why.
-    rows = await work.rows("""
+    rows = await tx.rows("""
         SELECT e.id AS endpoint_id, e.member_id, e.url, e.status = 'disabled' AS is_disabled,
                coalesce(m.since, e.updated_at) AS since, coalesce(m.latest_at, e.updated_at) AS latest_at,
                p.legal_name_zh, p.legal_name_en, near.others, near.reached
@@ -87,9 +87,9 @@ async def untold(work: Work) -> list[SuspectContact]:
     ]
 
 
-async def note_told(work: Work, contact: MissingContact) -> bool:
+async def note_told(tx: Transaction, contact: MissingContact) -> bool:
     """Record that the registrars hear of a contact address. Returns False if they have heard of it."""
-    noted = await work.value(
+    noted = await tx.value(
         """
         INSERT INTO missing_contacts AS m (endpoint_id, url, since, latest_at, told_at)
         VALUES (:endpoint_id, :url, :since, :latest_at, :told_at)
@@ -103,8 +103,8 @@ async def note_told(work: Work, contact: MissingContact) -> bool:
     return noted is not None
 
 
-async def forget_missing(work: Work, endpoint_ids: Sequence[str]) -> None:
+async def forget_missing(tx: Transaction, endpoint_ids: Sequence[str]) -> None:
     """Forget what servers said about these addresses, so that the registrars hear of it if they say it again."""
-    await work.run(
+    await tx.run(
         "DELETE FROM missing_contacts WHERE endpoint_id = ANY (:ids)", ids=list(endpoint_ids)
     )

@@ -10,7 +10,7 @@ from services.notifications.mail.outbound import Mailer
 from services.notifications.mail.store import mailbox
 from services.notifications.notices.domain.attempt import Answer, AttemptOutcome
 from shared.db.database import Database
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.mailbox import LIMITS_END_WITHIN, REFUSED_RECIPIENTS, MailboxFault
 from shared.logs import get_logger
 
@@ -20,23 +20,23 @@ log = get_logger(__name__)
 async def judged(database: Database, answer: Answer, recipient: str) -> Answer:
     """Open or close the breaker after an attempt. Returns ``answer``, with a mailbox fault if counting has shown one."""
     try:
-        async with database.begin() as work:
-            return await _judged(work, answer, recipient)
+        async with database.begin() as tx:
+            return await _judged(tx, answer, recipient)
     except Exception as error:  # a delivered e-mail must still be recorded as delivered
         log.warning("mailbox_state_not_saved", fault=type(error).__name__)
         return answer
 
 
-async def _judged(work: Work, answer: Answer, recipient: str) -> Answer:
+async def _judged(tx: Transaction, answer: Answer, recipient: str) -> Answer:
     if answer.outcome is AttemptOutcome.DELIVERED:
-        await mailbox.note_fault(work, None)
+        await mailbox.note_fault(tx, None)
     is_unexplained = answer.is_after_data and not (answer.mailbox_fault or answer.is_missing)
-    is_many = is_unexplained and await mailbox.count_refusal(work, recipient) >= REFUSED_RECIPIENTS
+    is_many = is_unexplained and await mailbox.count_refusal(tx, recipient) >= REFUSED_RECIPIENTS
     if is_many:
         answer = replace(answer, mailbox_fault=MailboxFault.SENDER)
     if answer.mailbox_fault:
-        await mailbox.note_fault(work, answer.mailbox_fault)
-        await mailbox.open_breaker(work, refuses_content=is_many)
+        await mailbox.note_fault(tx, answer.mailbox_fault)
+        await mailbox.open_breaker(tx, refuses_content=is_many)
     return answer
 
 
@@ -45,12 +45,12 @@ async def watch_mailbox(database: Database, mailer: Mailer, sender: str) -> int:
 
     A limit shows only with a whole e-mail, so that alarm lasts a day. One for refused content lasts until an e-mail is delivered.
     """
-    async with database.read() as reading:
-        known = await mailbox.find_fault(reading)
+    async with database.read() as db:
+        known = await mailbox.find_fault(db)
     if known is None or known.refuses_content:
         return 0
     is_limited = known.fault == MailboxFault.LIMIT and known.age < LIMITS_END_WITHIN
     if not is_limited and await mailer.lets_in(sender):
-        async with database.begin() as work:
-            await mailbox.end_alarm(work)
+        async with database.begin() as tx:
+            await mailbox.end_alarm(tx)
     return 0

@@ -8,40 +8,40 @@ from services.notifications.endpoints.store import machine_now
 from services.notifications.mail.domain.missing_contact import RETURN_TIME, MissingContact
 from services.notifications.mail.store import missing_contacts
 from shared.contracts.notifications import ContactUnreachable
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.terms import civil_day
 
 
-async def note_missing(work: Work, urls: Mapping[str, str]) -> None:
+async def note_missing(tx: Transaction, urls: Mapping[str, str]) -> None:
     """Record that mail servers said just now that contact addresses do not exist. ``urls``: by endpoint id."""
-    at = await machine_now(work)
+    at = await machine_now(tx)
     for endpoint_id, url in sorted(urls.items()):
-        known = await missing_contacts.lock_missing(work, endpoint_id)
+        known = await missing_contacts.lock_missing(tx, endpoint_id)
         if known is None:
             contact = MissingContact(endpoint_id=endpoint_id, url=url, since=at, latest_at=at)
         else:
-            arrived_at = await missing_contacts.taken_at(work, endpoint_id, at - RETURN_TIME)
+            arrived_at = await missing_contacts.taken_at(tx, endpoint_id, at - RETURN_TIME)
             contact = known.said_again(url, at, arrived_at)
-        await missing_contacts.save_missing(work, contact)
+        await missing_contacts.save_missing(tx, contact)
 
 
-async def tell_of_missing_contacts(work: Work) -> int:
+async def tell_of_missing_contacts(tx: Transaction) -> int:
     """Tell the registrars of the contact addresses that are dead. Returns their number."""
-    now, count = await machine_now(work), 0
-    for suspect in await missing_contacts.untold(work):
+    now, count = await machine_now(tx), 0
+    for suspect in await missing_contacts.untold(tx):
         contact = replace(suspect.contact, told_at=now)
         is_dead = suspect.is_disabled or contact.is_dead(
-            now, work.zone, others=suspect.others, reached=suspect.reached
+            now, tx.zone, others=suspect.others, reached=suspect.reached
         )
-        if is_dead and await missing_contacts.note_told(work, contact):
+        if is_dead and await missing_contacts.note_told(tx, contact):
             count += 1
-            await work.announce(
+            await tx.publish(
                 ContactUnreachable(
                     member_id=suspect.member_id,
                     legal_name_zh=suspect.legal_name_zh,
                     legal_name_en=suspect.legal_name_en,
                     email=contact.url.removeprefix(MAILTO),
-                    since=civil_day(contact.since, work.zone),
+                    since=civil_day(contact.since, tx.zone),
                 )
             )
     return count

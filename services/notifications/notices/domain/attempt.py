@@ -16,7 +16,7 @@ from shared.kernel.mailbox import LONGEST_PAUSE_AFTER, MailboxFault
 DEADLINE = timedelta(seconds=20)
 """Time limit of one attempt, including the DNS lookup, the connection, TLS and the response."""
 
-KEPT_BYTES = 1024
+STORED_BYTES = 1024
 """How much of a response body the delivery log keeps."""
 
 _SECONDS, _MINUTES, _HOURS = timedelta(seconds=1), timedelta(minutes=1), timedelta(hours=1)

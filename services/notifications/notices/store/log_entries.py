@@ -4,12 +4,12 @@ The log and its tables are in ``optional/public_log``.
 """
 
 from services.notifications.notices.domain.log_entry import LogEntry
-from shared.db.transaction import Reading, Work
+from shared.db.transaction import Reader, Transaction
 
 
-async def enter(work: Work, *entries: LogEntry) -> None:
+async def enter(tx: Transaction, *entries: LogEntry) -> None:
     """Add entries to those that the next checkpoint takes into the log. An entry that exists is ignored."""
-    await work.run(
+    await tx.run(
         """
         INSERT INTO log_entries (name, digest)
         SELECT * FROM unnest(CAST(:names AS text[]), CAST(:digests AS text[])) ON CONFLICT DO NOTHING
@@ -19,9 +19,7 @@ async def enter(work: Work, *entries: LogEntry) -> None:
     )
 
 
-async def newest_checkpoint(reading: Reading) -> str | None:
+async def newest_checkpoint(db: Reader) -> str | None:
     """The newest checkpoint. None if the log is not in use."""
-    signed: str | None = await reading.value(
-        "SELECT checkpoint FROM log_state WHERE checkpoint <> ''"
-    )
+    signed: str | None = await db.value("SELECT checkpoint FROM log_state WHERE checkpoint <> ''")
     return signed

@@ -8,7 +8,7 @@ from services.notifications.notices.tables import mergers
 from services.notifications.petitions.tables import petitions
 from shared.contracts.membership import MemberEnded
 from shared.db.roster import roster_periods
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 
 _STANDS = ~exists().where(  # a period whose ending was reversed has a further row
     roster_periods.c.period_id == mergers.c.period_id,
@@ -37,7 +37,7 @@ INHERITS = and_(
 """SQL: a row of ``successions`` passes a petition on. What a unit submits after its return is its own."""
 
 
-async def note_mergers(work: Work, changes: Iterable[object]) -> None:
+async def note_mergers(tx: Transaction, changes: Iterable[object]) -> None:
     """Store the mergers among ``changes`` of the register. Storing one again changes nothing."""
     rows = (
         {
@@ -50,4 +50,4 @@ async def note_mergers(work: Work, changes: Iterable[object]) -> None:
         for c in changes
         if isinstance(c, MemberEnded) and c.successor_member_id
     )
-    await work.save(mergers, *rows)
+    await tx.save(mergers, *rows)

@@ -21,19 +21,19 @@ from services.notifications.notices.tables import (
 )
 from shared.db.roster import IS_WHOLE, roster_periods, roster_state, was_member_at
 from shared.db.rows import from_row, to_row
-from shared.db.transaction import Reading, Work
+from shared.db.transaction import Reader, Transaction
 from shared.kernel.chain import EMPTY_HEAD
 
 
-async def lock_number(work: Work, number_class: str) -> Number:
+async def lock_number(tx: Transaction, number_class: str) -> Number:
     """The last number of a class in the current civil year. It is locked until the transaction ends.
 
-    Updates ``work.now`` under the lock, so that a higher number never has an earlier time.
+    Updates ``tx.now`` under the lock, so that a higher number never has an earlier time.
     """
     while True:
-        year = work.today.year
+        year = tx.today.year
         # Changes nothing if the row exists, but locks it. The time in the result is read after waiting for the lock.
-        row = await work.one(
+        row = await tx.one(
             """
             INSERT INTO numbers (number_class, year, last) VALUES (:number_class, :year, 0)
             ON CONFLICT (number_class, year) DO UPDATE SET last = numbers.last
@@ -42,18 +42,18 @@ async def lock_number(work: Work, number_class: str) -> Number:
             number_class=number_class,
             year=year,
         )
-        work.now = row.now
-        if work.today.year == year:
+        tx.now = row.now
+        if tx.today.year == year:
             return Number(number_class, year, row.last)
 
 
-async def save_number(work: Work, number: Number) -> None:
+async def save_number(tx: Transaction, number: Number) -> None:
     """Record ``number`` as the last one of its class and year."""
     key = {"number_class": number.number_class, "year": number.year}
-    await work.save(numbers, {**key, "last": number.sequence})
+    await tx.save(numbers, {**key, "last": number.sequence})
 
 
-async def has_notice(work: Work, kind: str, about_id: str, event_id: str, digest: str) -> bool:
+async def has_notice(tx: Transaction, kind: str, about_id: str, event_id: str, digest: str) -> bool:
     """True if there is a notice about this event.
 
     The first release stored a ``digest`` of the event instead of its id. If such a notice is younger than the event, it is
@@ -61,7 +61,7 @@ async def has_notice(work: Work, kind: str, about_id: str, event_id: str, digest
     """
     after = f"ntc{event_id[3:]}"  # ids sort by creation time
     values = {"event_id": event_id, "digest": digest, "after": after}
-    found = await work.value(
+    found = await tx.value(
         """
         SELECT EXISTS (
             SELECT FROM notices WHERE kind = :kind AND about_id = :about_id
@@ -88,12 +88,12 @@ _ROSTER = select(
 )
 
 
-async def roster_at_issue(work: Work, named: Sequence[str] = ()) -> RosterAtIssue:
+async def roster_at_issue(tx: Transaction, named: Sequence[str] = ()) -> RosterAtIssue:
     """The state of the roster for a notice that is issued now. ``named``: the members that it names.
 
     A roster that is being rebuilt counts as empty, because members can be missing in it.
     """
-    row = await work.row(_ROSTER, named=list(named))
+    row = await tx.row(_ROSTER, named=list(named))
     if row is None or not row.is_whole:
         return RosterAtIssue(0, EMPTY_HEAD)
     present = set(row.present)
@@ -101,10 +101,10 @@ async def roster_at_issue(work: Work, named: Sequence[str] = ()) -> RosterAtIssu
     return RosterAtIssue(row.watermark, row.head, row.latest_notice_version, absent)
 
 
-async def names_of(reading: Reading, ids: Sequence[str]) -> dict[str, dict[str, str]]:
+async def names_of(db: Reader, ids: Sequence[str]) -> dict[str, dict[str, str]]:
     """The last names of these units, by id. The id itself is the name of a unit that never was a member."""
     unknown = {id: {"legal_name_zh": id, "legal_name_en": id} for id in ids}
-    rows = await reading.rows(
+    rows = await db.rows(
         """
         SELECT member_id, legal_name_zh, legal_name_en FROM roster_particulars
         WHERE member_id = ANY (:ids) AND until_version IS NULL
@@ -117,30 +117,30 @@ async def names_of(reading: Reading, ids: Sequence[str]) -> dict[str, dict[str, 
     }
 
 
-async def add_notice(work: Work, notice: Notice) -> None:
+async def add_notice(tx: Transaction, notice: Notice) -> None:
     """Insert a notice and its named members."""
     audience = notice.audience
     row = to_row(
         notices, notice, audience=audience.kind, sector=audience.sector, role=audience.role
     )
-    await work.add(notices, row)
+    await tx.add(notices, row)
     named = ({"notice_id": notice.id, "member_id": unit} for unit in audience.member_ids)
-    await work.add(notice_addressees, *named)
+    await tx.add(notice_addressees, *named)
 
 
 _NOTICE = select(notices).where(notices.c.id == bindparam("id"))
 
 
-async def read_notice(reading: Reading, notice_id: str) -> Notice:
+async def read_notice(db: Reader, notice_id: str) -> Notice:
     """One notice, without its named members."""
-    row = await reading.one(_NOTICE, id=notice_id)
+    row = await db.one(_NOTICE, id=notice_id)
     return from_row(Notice, row, audience=Audience(row.audience, row.sector, role=row.role))
 
 
-async def digest_of_text(reading: Reading, notice_id: str) -> str:
+async def digest_of_text(db: Reader, notice_id: str) -> str:
     """A value that changes when the text of a notice is blocked, or its deadline moves."""
     return str(
-        await reading.value(
+        await db.value(
             "SELECT md5(concat(body, acknowledge_by)) FROM notices WHERE id = :id", id=notice_id
         )
     )
@@ -156,14 +156,14 @@ _LOCK_READING = (
 )
 
 
-async def lock_reading(work: Work, notice_id: str, member_id: str) -> NoticeReading:
+async def lock_reading(tx: Transaction, notice_id: str, member_id: str) -> NoticeReading:
     """What a member or an officer has done with a notice, locked. Creates the row if there is none."""
-    return NoticeReading(*await work.one(_LOCK_READING, notice_id=notice_id, member_id=member_id))
+    return NoticeReading(*await tx.one(_LOCK_READING, notice_id=notice_id, member_id=member_id))
 
 
-async def save_reading(work: Work, reading: NoticeReading) -> None:
+async def save_reading(tx: Transaction, reading: NoticeReading) -> None:
     """Update what a member has done with a notice."""
-    await work.save(notice_readings, to_row(notice_readings, reading))
+    await tx.save(notice_readings, to_row(notice_readings, reading))
 
 
 def reading_from(row: Any) -> NoticeReading:

@@ -31,8 +31,8 @@ async def send_checkpoint(url: str, request: str, tls: ssl.SSLContext | None) ->
     try:
         async with httpx.AsyncClient(verify=tls or True, timeout=SECONDS, trust_env=False) as http:
             answer = await http.post(f"{url.rstrip('/')}/add-checkpoint", content=request)
-    except httpx.HTTPError as fault:
-        raise WitnessSilent(f"{url}: {fault or type(fault).__name__}") from fault
+    except httpx.HTTPError as error:
+        raise WitnessSilent(f"{url}: {error or type(error).__name__}") from error
     text = answer.content.decode(errors="replace")  # signed notes are UTF-8, whatever a header says
     if answer.is_success:
         return WitnessAnswer(answer.status_code, text)

@@ -39,15 +39,15 @@ async def test_after_a_published_result_two_officers_enter_a_meeting_instead_of_
         return not checked["can_be_imported"]
 
     async def notice(kind: str) -> Any:
-        (found,) = await eventually(lambda: story.inbox(1, f"amendments.proposal.{kind}"))
-        return (await story.unit(1).get(f"/v1/inbox/{found['id']}"))["body"]
+        (found,) = await eventually(lambda: scenario.inbox(1, f"amendments.proposal.{kind}"))
+        return (await scenario.unit(1).get(f"/v1/inbox/{found['id']}"))["body"]
 
-    async with association(suite, 3) as story:
-        case = await story.case(0)
-        await story.decided(case, "circular")
+    async with association(suite, 3) as scenario:
+        case = await scenario.case(0)
+        await scenario.decided(case, "circular")
         await registrar.api.agree(await secretary.api.post("/v1/interpretations", HOLIDAYS, 409))
         assert not await is_locked()
-        await story.do(story.officer(3), case, "publication", text={"zh": "违反第十三条。"})
+        await scenario.do(scenario.officer(3), case, "publication", text={"zh": "违反第十三条。"})
         await eventually(is_locked)
 
         draft = page_of(await secretary.api.post("/v1/proposal-drafts", DRAFT, 201))
@@ -64,18 +64,18 @@ async def test_after_a_published_result_two_officers_enter_a_meeting_instead_of_
 
         (entered,) = (await secretary.api.get("/v1/proposals"))["items"]
         days = {"year": int(entered["due_on"][:4]), "days_off": entered["due_on"]}
-        member, page = Reader.of_unit(suite, story.units[1]), page_of(entered)
+        member, page = Reader.of_unit(suite, scenario.units[1]), page_of(entered)
         assert "<b>大会" not in await member.html(page)
         assert "Object, and ask for a ballot" in await member.text(page)
         assert "unless enough members object" in await member.text("/agenda")
         await registrar.api.agree(await secretary.api.post("/v1/days-off", days, 202))
         assert "object until that day" in (await notice("last_day_moved"))["en"]
-        await story.days(
+        await scenario.days(
             (date.fromisoformat(entered["due_on"]) - date.fromisoformat(today)).days + 1
         )
         assert "objection" in (await member.api.get(f"/v1{page}"))["allowed_actions"]
 
-        await story.days(15)
+        await scenario.days(15)
         assert "no votes to recount" in (await notice("accepted"))["en"]
         assert "adopted without one" in await Reader(suite).text(page)
         assert "会议通过的条文。" in await Reader(suite).text("/convention", "zh")

@@ -13,16 +13,16 @@ pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 
 async def test_a_former_representative_loses_the_address(suite: Suite) -> None:
-    async with association(suite, 1) as story:
-        unit = story.units[0]
+    async with association(suite, 1) as scenario:
+        unit = scenario.units[0]
         chief, agent = Reader.of_unit(suite, unit), Reader(suite, "agent", member=unit)
         mandate = await chief.api.post(
             f"/v1/members/{unit}/representatives", a_mandate("agent"), 201
         )
-        await story.days(1)
+        await scenario.days(1)
         draft = await drafted(agent, "art_9", "新的条文。")
         await chief.api.post(f"{path_of(mandate)}/removal")
-        await story.days(1)
+        await scenario.days(1)
         data = (await Reader(suite, "agent").file("/en/my-data.json")).decode()
         assert '"draft"' in data
         assert draft["id"] not in data
@@ -30,7 +30,7 @@ async def test_a_former_representative_loses_the_address(suite: Suite) -> None:
         page = page_of(draft)
         assert "Replace the address" in await chief.text(page)
         sent = await chief.send(page, f"POST {page[1:]}/new-address")
-        await story.public().get(path_of(draft), expect=404)
-        new = await story.public().get(sent.headers["location"].replace("/en/", "/v1/"))
+        await scenario.public().get(path_of(draft), expect=404)
+        new = await scenario.public().get(sent.headers["location"].replace("/en/", "/v1/"))
         assert (new["changes"], new["title"]) == (draft["changes"], draft["title"])
         assert [one["id"] for one in await chief.api.pages("/v1/proposal-drafts")] == [new["id"]]

@@ -11,7 +11,7 @@ import pytest_asyncio
 from markupsafe import Markup
 
 from shared.kernel.actor import Role
-from tests.support.association import Story, association
+from tests.support.association import Scenario, association
 from tests.support.reader import Reader, main_of, page_of
 from tests.support.topologies import Suite
 
@@ -78,15 +78,15 @@ def changing(draft: Any) -> str:
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def story(suite: Suite) -> Story:
+async def scenario(suite: Suite) -> Scenario:
     """So many members that a proposal needs three supporters."""
     async with association(suite, 21) as made:
         return made
 
 
 @pytest.fixture
-def author(suite: Suite, story: Story) -> Reader:
-    return Reader.of_unit(suite, story.units[0])
+def author(suite: Suite, scenario: Scenario) -> Reader:
+    return Reader.of_unit(suite, scenario.units[0])
 
 
 async def test_the_present_text_stands_in_the_fields_and_an_untouched_translation_counts_as_older(
@@ -152,10 +152,10 @@ async def test_an_article_brings_its_rules_and_takes_them_away_again(author: Rea
 
 
 async def test_a_draft_is_read_at_its_address_and_nobody_else_is_told(
-    suite: Suite, story: Story, author: Reader
+    suite: Suite, scenario: Scenario, author: Reader
 ) -> None:
     she, colleague = (Reader(suite, name, Role.SECRETARY) for name in ("she", "colleague"))
-    other, public = Reader.of_unit(suite, story.units[1]), Reader(suite)
+    other, public = Reader.of_unit(suite, scenario.units[1]), Reader(suite)
     for writer in (author, she):
         draft = await drafted(writer, "art_6", "尚未公开。")
         page = page_of(draft)
@@ -207,13 +207,13 @@ async def test_two_new_annexes_get_different_numbers(author: Reader) -> None:
 
 
 async def test_a_unit_withdraws_its_proposal_until_the_ballot_is_called(
-    story: Story, author: Reader
+    scenario: Scenario, author: Reader
 ) -> None:
     for supporters, status in ((1, 303), (2, 409)):
         page = page_of(await submitted(author, await drafted(author, "art_10", "另一写法。")))
         for place in range(1, supporters + 1):
-            await story.unit(place).put(f"/v1{page}/supports")
-        await story.unit(1).post(f"/v1{page}/abandonment", expect=403)
+            await scenario.unit(place).put(f"/v1{page}/supports")
+        await scenario.unit(1).post(f"/v1{page}/abandonment", expect=403)
         assert ("Withdraw the proposal" in await author.text(page)) == (status == 303)
         assert (await author.send(page, f"POST {page[1:]}/abandonment")).status_code == status
         found = await author.api.get(f"/v1{page}")
@@ -238,11 +238,11 @@ async def test_proposals_that_collide_name_each_other_and_a_later_day_is_kept(
 
 
 async def test_a_text_that_has_changed_since_is_shown_before_it_is_proposed_again(
-    story: Story, author: Reader
+    scenario: Scenario, author: Reader
 ) -> None:
     proposal = await submitted(author, await drafted(author, "art_11", "我的写法。"))
     draft = await drafted(author, "art_11", "我的写法。")
-    await story.amend("art_11")
+    await scenario.amend("art_11")
     again = f"/proposals?do=new&again={proposal['id']}"
     assert again.replace("&", "&amp;") in await author.html(page_of(proposal))
     assert "Submit the proposal" not in await author.text(page_of(draft))

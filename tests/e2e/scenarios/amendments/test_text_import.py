@@ -11,7 +11,7 @@ from markupsafe import Markup
 from services.portal.pages import ALL_PAGES
 from services.portal.words import acts, names
 from shared.kernel.actor import Role
-from tests.support.association import Story, association
+from tests.support.association import Scenario, association
 from tests.support.postgres import TestPostgres
 from tests.support.reader import Reader, main_of, page_of
 from tests.support.topologies import Suite, embedded
@@ -62,9 +62,9 @@ async def suite(postgres: TestPostgres) -> AsyncIterator[Suite]:
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def story(suite: Suite) -> AsyncIterator[Story]:
-    async with association(suite, 2) as story:
-        yield story
+async def scenario(suite: Suite) -> AsyncIterator[Scenario]:
+    async with association(suite, 2) as scenario:
+        yield scenario
 
 
 @pytest.fixture
@@ -111,7 +111,7 @@ async def test_an_item_of_an_item_has_its_number_and_can_be_changed(secretary: R
     assert "depot" in await secretary.text(sent.headers["location"].removeprefix("/en"))
 
 
-@pytest.mark.usefixtures("story")
+@pytest.mark.usefixtures("scenario")
 async def test_the_second_officer_reads_the_text_and_what_differs(
     suite: Suite, secretary: Reader
 ) -> None:
@@ -125,12 +125,12 @@ async def test_the_second_officer_reads_the_text_and_what_differs(
     await secretary.api.post(f"/v1{waiting}/retraction", expect=200)
 
 
-async def test_no_page_cites_an_article_of_the_reference(suite: Suite, story: Story) -> None:
-    one, other = story.units
+async def test_no_page_cites_an_article_of_the_reference(suite: Suite, scenario: Scenario) -> None:
+    one, other = scenario.units
     unit = Reader.of_unit(suite, one)
     officer = Reader(suite, "o", Role.SECRETARY, Role.REGISTRAR, Role.CASE_OFFICER)
     body = {"parties": [other], "text": "The load was too heavy."}
-    dispute = await story.unit(0).post("/v1/disputes", body, expect=201)
+    dispute = await scenario.unit(0).post("/v1/disputes", body, expect=201)
     paths = [page.path for page in ALL_PAGES if "{" not in page.path] + [page_of(dispute)]
     for reader, language in ((officer, "zh"), (unit, "en")):
         for path in paths:

@@ -12,7 +12,7 @@ from deploy.demo.published import published
 from shared.db.database import Database
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
-from tests.support.association import Story, association
+from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.reader import Reader, page_of
@@ -25,7 +25,7 @@ Employ = Callable[..., Awaitable[None]]
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module", autouse=True)
-async def story(suite: Suite) -> AsyncIterator[Story]:
+async def scenario(suite: Suite) -> AsyncIterator[Scenario]:
     async with association(suite, 1) as made:
         yield made
 
@@ -46,8 +46,8 @@ async def employ(suite: Suite, postgres: TestPostgres) -> AsyncIterator[Employ]:
     database = Database(postgres.server.url("membership", "membership"), zone=ZONE)
 
     async def give(sub: str, *roles: str) -> None:
-        async with database.begin() as work:
-            await work.run(
+        async with database.begin() as tx:
+            await tx.run(
                 """
                 INSERT INTO officers (id, subject, name, account, roles, version)
                 VALUES (:id, :subject, :sub, :sub, :roles, 1)
@@ -117,7 +117,7 @@ async def test_equal_requests_are_one_act_and_that_of_another_officer_is_the_agr
 
 
 async def test_an_agreement_does_not_cover_what_has_changed_since(
-    story: Story, first: Reader, second: Reader
+    scenario: Scenario, first: Reader, second: Reader
 ) -> None:
     await second.api.agree(await first.api.post(OFFICERS, lawyer("Dan"), 202))
     path = path_of((await named(first, "Dan"))[0])
@@ -129,7 +129,7 @@ async def test_an_agreement_does_not_cover_what_has_changed_since(
     await give_a_case('"99-seen"', 412)
     earlier = await give_a_case((await first.api.ask("GET", path)).headers["etag"])
     read = await second.api.ask("GET", path_of(earlier))
-    await story.holder(Role.AUTHORITY).agree(await give_a_case())
+    await scenario.holder(Role.AUTHORITY).agree(await give_a_case())
     before = await first.api.get(path)
 
     assert (await second.api.agree(earlier, 409))["code"] == "changed_since"
@@ -189,13 +189,13 @@ async def test_the_same_act_again_is_one_topic_and_another_with_its_title_is_not
 
 
 async def test_what_nobody_decides_lapses_and_later_loses_its_request(
-    suite: Suite, story: Story, first: Reader, second: Reader
+    suite: Suite, scenario: Scenario, first: Reader, second: Reader
 ) -> None:
     kept = await first.api.post(OFFICERS, lawyer("Fang"), 202)
     taken_back = await first.api.post(OFFICERS, lawyer("Gao"), 202)
     await first.api.act(taken_back, "retraction")
     await second.api.agree(taken_back, 409)
-    await story.unit(0).get(path_of(kept), 404)
+    await scenario.unit(0).get(path_of(kept), 404)
     await suite.advance(11)
     assert (await first.api.get(path_of(kept)))["status"] == "waiting"
     await suite.advance(4)
@@ -206,8 +206,10 @@ async def test_what_nobody_decides_lapses_and_later_loses_its_request(
     assert (await first.api.get(path_of(kept)))["entered"] is None
 
 
-async def test_an_act_outlasts_its_author(story: Story, second: Reader, employ: Employ) -> None:
-    author = story.as_("leaver", Role.SECRETARY)
+async def test_an_act_outlasts_its_author(
+    scenario: Scenario, second: Reader, employ: Employ
+) -> None:
+    author = scenario.as_("leaver", Role.SECRETARY)
     kept = await author.post(OFFICERS, lawyer("Jin"), 202)
     await employ("leaver")
     await second.api.agree(kept)
@@ -215,20 +217,22 @@ async def test_an_act_outlasts_its_author(story: Story, second: Reader, employ: 
 
 
 async def test_only_an_officer_who_is_known_to_be_alone_decides_slowly_and_in_public(
-    suite: Suite, story: Story, employ: Employ
+    suite: Suite, scenario: Scenario, employ: Employ
 ) -> None:
-    only = story.as_("only", Role.SECRETARY)
+    only = scenario.as_("only", Role.SECRETARY)
     assert (await only.post(OFFICERS, lawyer("Han"), 202))["alone_from"] is None
     await employ("only", "secretary")
     kept = await only.post(OFFICERS, lawyer("Ida"), 202)
-    await hears(story.unit(0), "Announced", "Ida")
-    await hears(story.holder(Role.MEDIATOR), "Announced", "Ida")
+    await hears(scenario.unit(0), "Announced", "Ida")
+    await hears(scenario.holder(Role.MEDIATOR), "Announced", "Ida")
     declined = await only.post(OFFICERS, lawyer("Kong"), 202)
-    await story.holder(Role.AUTHORITY).act(declined, "declining", {"reasons": "Under suspicion."})
-    for reader, is_told in ((only, True), (story.unit(0), False)):
+    await scenario.holder(Role.AUTHORITY).act(
+        declined, "declining", {"reasons": "Under suspicion."}
+    )
+    for reader, is_told in ((only, True), (scenario.unit(0), False)):
         seen = str(await reader.get(path_of(declined)))
         assert ("Under suspicion." in seen, "cas_" in seen) == (is_told, is_told)
-    member = Reader.of_unit(suite, story.units[0])
+    member = Reader.of_unit(suite, scenario.units[0])
     assert "its author can agree alone" in await member.text(page_of(kept))
     await only.agree(kept, 403)
     await suite.advance(15)
@@ -236,4 +240,4 @@ async def test_only_an_officer_who_is_known_to_be_alone_decides_slowly_and_in_pu
     await only.agree(kept, 403)
     await employ("colleague")
     await only.agree(kept)
-    await hears(story.unit(0), "Agreed", "Ida")
+    await hears(scenario.unit(0), "Agreed", "Ida")

@@ -7,7 +7,7 @@ import pytest
 
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
-from tests.support.association import Story, association
+from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
 from tests.support.reader import Reader, page_of
 from tests.support.topologies import Suite
@@ -27,8 +27,8 @@ def officers_needed(count: int) -> dict[str, Any]:
     return saying("organ.four_eyes", numerator=count, denominator=2, of="officers")
 
 
-async def rule(story: Story, key: str) -> Any:
-    entries = (await story.public().get("/v1/rulebook"))["entries"]
+async def rule(scenario: Scenario, key: str) -> Any:
+    entries = (await scenario.public().get("/v1/rulebook"))["entries"]
     return next(entry["value"] for entry in entries if entry["key"] == key)
 
 
@@ -50,62 +50,62 @@ async def heard(reader: Caller, kind: str, count: int, about: str = "") -> list[
 async def test_a_house_rule_changes_when_two_agree_and_members_read_both_values(
     suite: Suite,
 ) -> None:
-    async with association(suite, 1) as story:
-        secretary, key = story.holder(Role.SECRETARY), "dispute.answer_term"
+    async with association(suite, 1) as scenario:
+        secretary, key = scenario.holder(Role.SECRETARY), "dispute.answer_term"
         kept = await secretary.post("/v1/interpretations", saying(key, days=20), expect=409)
         assert kept["code"] == "awaits_second_officer"
         await secretary.agree(kept, expect=403)
-        assert (await rule(story, key))["days"] == 30
+        assert (await rule(scenario, key))["days"] == 30
         second = Reader(suite, "second", Role.REGISTRAR)
         page = await second.text(page_of(kept))
         assert all(words in page for words in ("Answer to the dispute", "30 days", "20 days"))
 
         await second.api.agree(kept)
-        assert (await rule(story, key))["days"] == 20
-        (notice,) = await heard(story.unit(A), "amendments.rules.", 1)
+        assert (await rule(scenario, key))["days"] == 20
+        (notice,) = await heard(scenario.unit(A), "amendments.rules.", 1)
         assert "Answer to the dispute (Art. 21): “30 days” becomes “20 days”" in notice
 
 
 async def test_the_rule_of_two_ends_in_public_after_ten_days_that_nothing_cuts_short(
     suite: Suite,
 ) -> None:
-    async with association(suite, 1) as story:
-        secretary, second = story.holder(Role.SECRETARY), story.holder(Role.REGISTRAR)
+    async with association(suite, 1) as scenario:
+        secretary, second = scenario.holder(Role.SECRETARY), scenario.holder(Role.REGISTRAR)
         today = date.fromisoformat((await secretary.get("/v1/register"))["as_of"])
         early = {"effective_on": f"{today + timedelta(days=9)}"}
         refused = await secretary.post("/v1/interpretations", officers_needed(1) | early, 409)
         assert refused["earliest_on"] == f"{today + timedelta(days=10)}"
         kept = await secretary.post("/v1/interpretations", officers_needed(1), expect=409)
-        (entered,) = await heard(story.unit(A), "amendments.rules.", 1)
+        (entered,) = await heard(scenario.unit(A), "amendments.rules.", 1)
         assert entered.startswith("Rules may change")
         await second.agree(kept)
-        _, decided = await heard(story.unit(A), "amendments.rules.", 2)
+        _, decided = await heard(scenario.unit(A), "amendments.rules.", 2)
         assert decided.startswith(f"Rules change on {refused['earliest_on']}")
         assert "One officer alone can then decide" in decided
 
         other = saying("inspection.answer_term", days=35)
         await second.agree(await secretary.post("/v1/interpretations", other, expect=409))
         await suite.advance(9)
-        assert (await rule(story, "organ.four_eyes"))["numerator"] == 2
+        assert (await rule(scenario, "organ.four_eyes"))["numerator"] == 2
         await suite.advance(1)
-        assert (await rule(story, "organ.four_eyes"))["numerator"] == 1
+        assert (await rule(scenario, "organ.four_eyes"))["numerator"] == 1
 
         await secretary.post("/v1/interpretations", officers_needed(2), expect=201)
-        *_, restored = await heard(story.unit(A), "amendments.rules.", 4)
+        *_, restored = await heard(scenario.unit(A), "amendments.rules.", 4)
         assert "“no” becomes “yes”" in restored
 
 
 async def test_nobody_brings_back_a_unit_alone_or_for_themselves(suite: Suite) -> None:
-    async with association(suite, 1) as story:
+    async with association(suite, 1) as scenario:
         first, unit = (
-            story.holder(Role.REGISTRAR),
-            await story.public().get(f"/v1/members/{story.units[A]}"),
+            scenario.holder(Role.REGISTRAR),
+            await scenario.public().get(f"/v1/members/{scenario.units[A]}"),
         )
-        await story.unit(A).post(f"{path_of(unit)}/withdrawal")
+        await scenario.unit(A).post(f"{path_of(unit)}/withdrawal")
         names = {key: unit[key] for key in ("legal_name_zh", "legal_name_en", "sectors")}
         person = {"legal_representative": "张磊", "contact_email": "x@free.example"}
         body = {"identifier": unit["identifier"], "accepts_rules": True}
-        applied = await story.as_("stranger").post(
+        applied = await scenario.as_("stranger").post(
             "/v1/applications", {**body, "particulars": {**names, **person}}, expect=201
         )
         kept = await first.act(applied, "approval", expect=409)
@@ -113,7 +113,7 @@ async def test_nobody_brings_back_a_unit_alone_or_for_themselves(suite: Suite) -
         second = Reader(suite, "second", Role.REGISTRAR)
         assert "x@free.example" in await second.text(page_of(kept))
         for concerned in ("stranger", f"dev:{unit['id']}"):
-            refused = await story.as_(concerned, Role.REGISTRAR).agree(kept, expect=403)
+            refused = await scenario.as_(concerned, Role.REGISTRAR).agree(kept, expect=403)
             assert refused["code"] == "officer_is_concerned"
 
         await second.api.agree(kept)
@@ -122,25 +122,25 @@ async def test_nobody_brings_back_a_unit_alone_or_for_themselves(suite: Suite) -
             "subject": {"sub": "second"},
             "valid_from": "2026-01-01T00:00:00Z",
         }
-        refused = await story.as_("stranger").act(applied, "mandate", signer, expect=403)
+        refused = await scenario.as_("stranger").act(applied, "mandate", signer, expect=403)
         assert refused["code"] == "handled_by_representative"
-        signed = await story.as_("stranger").act(applied, "instrument")
+        signed = await scenario.as_("stranger").act(applied, "instrument")
         assert signed["member_id"] == unit["id"]
 
 
 async def test_registrars_hear_of_released_acts_and_none_agrees_for_their_own_unit(
     suite: Suite,
 ) -> None:
-    async with association(suite, 2) as story:
-        first, second = story.holder(Role.REGISTRAR), story.as_("second", Role.REGISTRAR)
-        own, successor = (story.as_(f"dev:{id}", Role.REGISTRAR) for id in story.units)
-        unit = await first.get(f"/v1/members/{story.units[A]}")
+    async with association(suite, 2) as scenario:
+        first, second = scenario.holder(Role.REGISTRAR), scenario.as_("second", Role.REGISTRAR)
+        own, successor = (scenario.as_(f"dev:{id}", Role.REGISTRAR) for id in scenario.units)
+        unit = await first.get(f"/v1/members/{scenario.units[A]}")
         await first.act(unit, "correction", {"member_since": "2002-03-26", **EVIDENCE})
         (mandate,) = await first.pages(f"{path_of(unit)}/representatives")
         await first.act(mandate, "revocation", EVIDENCE)
         code = await first.post(f"{path_of(unit)}/claim-code", {"reasons": "已离职。"}, expect=201)
         batch = await first.get(f"/v1/claim-codes/{code['batch_id']}")
-        await first.act(unit, "merger", {"successor_member_id": story.units[B], **EVIDENCE})
+        await first.act(unit, "merger", {"successor_member_id": scenario.units[B], **EVIDENCE})
         ending, *_ = await first.pages("/v1/endings")
         waiting = (
             (unit, "correction-confirmation", None, own),

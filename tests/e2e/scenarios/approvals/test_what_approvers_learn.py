@@ -119,5 +119,5 @@ async def test_the_authority_gets_email_about_acts_that_only_it_can_approve(offi
     assert page_of(waits) in email.get_body(("plain",)).get_content()
 
 
-async def wang_leaves(work) -> None:
-    await work.run("UPDATE officers SET roles = '{}' WHERE account = 'wang@association.example'")
+async def wang_leaves(tx) -> None:
+    await tx.run("UPDATE officers SET roles = '{}' WHERE account = 'wang@association.example'")

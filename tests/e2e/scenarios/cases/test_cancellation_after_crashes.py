@@ -25,8 +25,8 @@ async def test_a_cancellation_takes_effect_once_despite_crashes(
 ) -> None:
     async with separate(postgres, breakable_rabbit) as suite:
         await with_convention(suite)
-        async with association(suite, members=2) as story:
-            case, unit = await story.case(B), story.units[B]
+        async with association(suite, members=2) as scenario:
+            case, unit = await scenario.case(B), scenario.units[B]
 
             async def amid_kills(act: Callable[[], Awaitable[Any]], *services: str) -> None:
                 """Call ``act``, then kill and restart ``services``."""
@@ -34,13 +34,13 @@ async def test_a_cancellation_takes_effect_once_despite_crashes(
                 for service in services:
                     await suite.kill(service)
 
-            await amid_kills(lambda: story.investigated(case), "cases", "notifications")
-            await story.days(15)
-            await amid_kills(lambda: story.take(2, case, "decider"), "cases")
+            await amid_kills(lambda: scenario.investigated(case), "cases", "notifications")
+            await scenario.days(15)
+            await amid_kills(lambda: scenario.take(2, case, "decider"), "cases")
             await asyncio.to_thread(breakable_rabbit.kill)
             decision = {"text": "依第二十三条。", "measure": "cancellation"}
             await amid_kills(
-                lambda: story.do(story.officer(2), case, "decision", **decision),
+                lambda: scenario.do(scenario.officer(2), case, "decision", **decision),
                 "cases",
                 "membership",
             )
@@ -48,26 +48,26 @@ async def test_a_cancellation_takes_effect_once_despite_crashes(
             await suite.kill("membership")
 
             async def effects() -> list[Any]:
-                docket = await story.docket(story.officer(3), case)
+                docket = await scenario.docket(scenario.officer(3), case)
                 return [e["details"] for e in docket if e["action"] == "effect"]
 
             assert len(await eventually(effects, within=90)) == 1
             result = {"text": {"zh": "取消成员资格。"}}
             await amid_kills(
-                lambda: story.do(story.officer(3), case, "publication", **result), "cases"
+                lambda: scenario.do(scenario.officer(3), case, "publication", **result), "cases"
             )
             await asyncio.to_thread(breakable_rabbit.kill)
             await suite.kill("notifications")
             await asyncio.to_thread(breakable_rabbit.start)
 
             async def circulars() -> list[Any]:
-                return [n for n in await story.inbox(A) if n["number"] == "V-000001"]
+                return [n for n in await scenario.inbox(A) if n["number"] == "V-000001"]
 
             (circular,) = await eventually(circulars, within=90)
-            own = await story.inbox(B)
+            own = await scenario.inbox(B)
             assert [n["issued_at"] <= circular["issued_at"] for n in own] == [True] * len(own)
-            registrar = story.holder(Role.REGISTRAR)
+            registrar = scenario.holder(Role.REGISTRAR)
             periods = (await registrar.get(f"/v1/members/{unit}/history"))["periods"]
             assert [period["ending"] for period in periods] == ["cancelled"]
             assert len(await effects()) == 1
-            assert (await story.officer(3).get(path_of(case)))["status"] == "published"
+            assert (await scenario.officer(3).get(path_of(case)))["status"] == "published"

@@ -10,7 +10,7 @@ import pytest_asyncio
 from deploy.demo.association import CONDUCT, finding
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
-from tests.support.association import Story, association, with_convention
+from tests.support.association import Scenario, association, with_convention
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
 from tests.support.topologies import Suite, embedded, separate
@@ -36,11 +36,11 @@ async def suite(request: pytest.FixtureRequest, postgres: TestPostgres) -> Async
         yield suite
 
 
-async def notices(story: Story, place: int, count: int) -> list[dict[str, Any]]:
+async def notices(scenario: Scenario, place: int, count: int) -> list[dict[str, Any]]:
     """Wait until the unit has ``count`` notices about cases. Returns them."""
 
     async def arrived() -> list[dict[str, Any]] | None:
-        found = await story.inbox(place)
+        found = await scenario.inbox(place)
         return found if len(found) >= count else None
 
     found = await eventually(arrived)
@@ -51,103 +51,105 @@ async def notices(story: Story, place: int, count: int) -> list[dict[str, Any]]:
 
 async def test_a_dispute_is_settled_in_mediation(suite: Suite) -> None:
     """Art. 21."""
-    async with association(suite) as story:
-        first, second = story.mediator(1), story.mediator(2)
-        dispute = await story.dispute(A, B)
+    async with association(suite) as scenario:
+        first, second = scenario.mediator(1), scenario.mediator(2)
+        dispute = await scenario.dispute(A, B)
         path = path_of(dispute)
         assert dispute["status"] == "consultation"
-        await notices(story, B, 1)
-        for outsider in (story.officer(), story.unit(C), first):
+        await notices(scenario, B, 1)
+        for outsider in (scenario.officer(), scenario.unit(C), first):
             assert (await outsider.ask("GET", path)).status_code == 404
 
-        for party in (story.unit(A), story.unit(B)):
-            dispute = await story.do(party, dispute, "mediation-consent")
+        for party in (scenario.unit(A), scenario.unit(B)):
+            dispute = await scenario.do(party, dispute, "mediation-consent")
         assert dispute["status"] == "mediation"
         for mediator in (first, second):
             (listed,) = (await mediator.get("/v1/disputes"))["items"]
             docket = (await mediator.get(f"{path}/docket"))["items"]
             assert (listed["id"], [e["action"] for e in docket]) == (dispute["id"], ["mediation"])
 
-        await story.do(first, dispute, "assignment", no_conflict=True)
+        await scenario.do(first, dispute, "assignment", no_conflict=True)
         assert (await second.ask("GET", path)).status_code == 404
-        challenged = await story.do(story.unit(B), dispute, "challenge")
+        challenged = await scenario.do(scenario.unit(B), dispute, "challenge")
         assert "mediator" not in [
             p["capacity"] for p in challenged["participants"] if not p["until"]
         ]
-        await story.do(second, dispute, "assignment", no_conflict=True)
-        again = await story.do(story.unit(B), dispute, "challenge", expect=409)
+        await scenario.do(second, dispute, "assignment", no_conflict=True)
+        again = await scenario.do(scenario.unit(B), dispute, "challenge", expect=409)
         assert again["code"] == "done_before"
 
-        offer = await story.do(second, dispute, "offer", text="建议双方各自承担费用。")
-        for party in (story.unit(A), story.unit(B)):
-            dispute = await story.do(party, dispute, "acceptance", offer=offer["version"])
+        offer = await scenario.do(second, dispute, "offer", text="建议双方各自承担费用。")
+        for party in (scenario.unit(A), scenario.unit(B)):
+            dispute = await scenario.do(party, dispute, "acceptance", offer=offer["version"])
         assert (dispute["status"], dispute["allowed_actions"]) == ("settled", [])
         assert {d["status"] for d in dispute["deadlines"]} == {"met"}
 
 
 async def test_two_reports_lead_to_one_case_and_an_internal_circular(suite: Suite) -> None:
     """Art. 22, 23."""
-    async with association(suite) as story:
-        reports = [await story.report(place, C) for place in (A, B)]
-        officers = [story.officer(number) for number in range(4)]
-        opened = await story.do(
+    async with association(suite) as scenario:
+        reports = [await scenario.report(place, C) for place in (A, B)]
+        officers = [scenario.officer(number) for number in range(4)]
+        opened = await scenario.do(
             officers[3], reports[0], "opening", text="予以立案。", allegations=[CONDUCT]
         )
         case = await officers[3].get(f"/v1/violation-cases/{opened['case_id']}")
-        await story.do(officers[3], reports[1], "joining", text="并案。", case_id=case["id"])
+        await scenario.do(officers[3], reports[1], "joining", text="并案。", case_id=case["id"])
         for place, report in enumerate(reports):
-            own = await story.unit(place).get(path_of(report))
+            own = await scenario.unit(place).get(path_of(report))
             assert own["case_id"] is None
             terms = {d["rule"]: d["status"] for d in own["deadlines"]}
             assert terms["violation.screening_term"] == "met"
-        assert (await story.unit(C).get("/v1/violation-cases"))["items"] == []
+        assert (await scenario.unit(C).get("/v1/violation-cases"))["items"] == []
 
-        await story.do(officers[1], case, "assignment", capacity="investigator", no_conflict=True)
-        await story.do(officers[1], case, "service", text="请于期限内陈述意见。")
-        (served,) = await notices(story, C, 1)
-        seen = await story.unit(C).get(path_of(case))
+        await scenario.do(
+            officers[1], case, "assignment", capacity="investigator", no_conflict=True
+        )
+        await scenario.do(officers[1], case, "service", text="请于期限内陈述意见。")
+        (served,) = await notices(scenario, C, 1)
+        seen = await scenario.unit(C).get(path_of(case))
         (term,) = (d for d in seen["deadlines"] if d["rule"] == "violation.response_term")
         last = date.fromisoformat(term["due_on"])
-        notice = await story.unit(C).get(path_of(served))
+        notice = await scenario.unit(C).get(path_of(served))
         assert f"{last.year}年{last.month}月{last.day}日" in notice["body"]["zh"]
         findings = {"text": "调查结束。", "intended": "circular", "findings": [finding(1)]}
-        early = await story.do(officers[1], case, "findings", expect=409, **findings)
+        early = await scenario.do(officers[1], case, "findings", expect=409, **findings)
         assert early["code"] == "not_heard_yet"
-        await story.do(story.unit(C), case, "response", text="我方否认。", complete=True)
-        await story.do(officers[1], case, "findings", **findings)
-        await story.do(story.unit(C), case, "response", text="我方仍否认。", complete=True)
+        await scenario.do(scenario.unit(C), case, "response", text="我方否认。", complete=True)
+        await scenario.do(officers[1], case, "findings", **findings)
+        await scenario.do(scenario.unit(C), case, "response", text="我方仍否认。", complete=True)
         take = {"capacity": "decider", "no_conflict": True}
-        same = await story.do(officers[1], case, "assignment", expect=403, **take)
+        same = await scenario.do(officers[1], case, "assignment", expect=403, **take)
         assert same["code"] == "has_another_capacity"
-        await story.do(officers[2], case, "assignment", **take)
-        await story.do(officers[2], case, "decision", text="依第二十三条。", measure="circular")
+        await scenario.do(officers[2], case, "assignment", **take)
+        await scenario.do(officers[2], case, "decision", text="依第二十三条。", measure="circular")
         result = {"text": {"zh": "经查，违反第十三条。"}}
-        await story.do(officers[3], case, "publication", **result)
+        await scenario.do(officers[3], case, "publication", **result)
 
         for place, count in ((A, 3), (B, 3), (C, 5), (D, 1)):
-            numbers = [notice["number"] for notice in await notices(story, place, count)]
+            numbers = [notice["number"] for notice in await notices(scenario, place, count)]
             assert numbers.count("V-000001") == 1
             assert place != C or numbers[-1] == "V-000001", (
                 "the respondent gets its own notice before the circular"
             )
-        docket = (await story.unit(C).get(f"{path_of(case)}/docket"))["items"]
+        docket = (await scenario.unit(C).get(f"{path_of(case)}/docket"))["items"]
         assert "SECRET" not in str(docket)
         for place, report in enumerate(reports):
-            assert (await story.unit(place).get(path_of(report)))["status"] == "answered"
+            assert (await scenario.unit(place).get(path_of(report)))["status"] == "answered"
 
 
 async def test_a_cancellation_ends_a_membership_unless_the_unit_has_already_left(
     suite: Suite,
 ) -> None:
     """Art. 23, 28."""
-    async with association(suite) as story:
-        officer, registrar = story.officer(3), story.holder(Role.REGISTRAR)
+    async with association(suite) as scenario:
+        officer, registrar = scenario.officer(3), scenario.holder(Role.REGISTRAR)
         for place, outcome, ending in ((C, "ended", "cancelled"), (D, "moot", "withdrawn")):
-            unit = story.units[place]
-            case = await story.case(place)
+            unit = scenario.units[place]
+            case = await scenario.case(place)
             if outcome == "moot":
-                await story.unit(place).post(f"/v1/members/{unit}/withdrawal", {})
-            await story.decided(case, "cancellation")
+                await scenario.unit(place).post(f"/v1/members/{unit}/withdrawal", {})
+            await scenario.decided(case, "cancellation")
 
             async def effect(path: str = path_of(case)) -> Any:
                 docket = (await officer.get(f"{path}/docket"))["items"]

@@ -24,99 +24,105 @@ GROUNDS = "依第二十三条。"
 )
 async def test_a_measure_needs_all_three_conditions(suite: Suite, missing: str) -> None:
     """Art. 23."""
-    async with association(suite) as story:
-        case = await story.case(C)
-        await story.investigated(case, finding(1, **{missing: False}))
-        await story.days(15)
-        await story.take(2, case, "decider")
+    async with association(suite) as scenario:
+        case = await scenario.case(C)
+        await scenario.investigated(case, finding(1, **{missing: False}))
+        await scenario.days(15)
+        await scenario.take(2, case, "decider")
         for measure in ("circular", "cancellation"):
-            refused = await story.do(
-                story.officer(2), case, "decision", expect=409, text=GROUNDS, measure=measure
+            refused = await scenario.do(
+                scenario.officer(2), case, "decision", expect=409, text=GROUNDS, measure=measure
             )
             assert refused["code"] == "condition_missing"
-        decided = await story.do(story.officer(2), case, "decision", text=GROUNDS, measure=None)
-        await story.do(story.officer(3), case, "publication", text={"zh": "未认定违规。"})
+        decided = await scenario.do(
+            scenario.officer(2), case, "decision", text=GROUNDS, measure=None
+        )
+        await scenario.do(scenario.officer(3), case, "publication", text={"zh": "未认定违规。"})
         assert decided["status"] == "decided"
-        result = (await story.unit(A).get("/v1/case-results"))["items"][0]
-        named = None if missing != "adverse" else story.units[C]
+        result = (await scenario.unit(A).get("/v1/case-results"))["items"][0]
+        named = None if missing != "adverse" else scenario.units[C]
         assert (result["measure"], result["member_id"]) == (None, named)
 
 
 async def test_a_cancellation_needs_the_full_hearing_term_and_can_be_annulled(suite: Suite) -> None:
     """Art. 23. Another officer decides on the reconsideration. The annulment restores the same membership."""
-    async with association(suite) as story:
-        case, unit = await story.case(D), story.units[D]
-        await story.investigated(case)
-        await story.do(story.unit(D), case, "response", text="我方否认。", complete=True)
-        await story.take(2, case, "decider")
+    async with association(suite) as scenario:
+        case, unit = await scenario.case(D), scenario.units[D]
+        await scenario.investigated(case)
+        await scenario.do(scenario.unit(D), case, "response", text="我方否认。", complete=True)
+        await scenario.take(2, case, "decider")
         cancellation: dict[str, Any] = {"text": GROUNDS, "measure": "cancellation"}
-        await story.days(5)
-        early = await story.do(story.officer(2), case, "decision", expect=409, **cancellation)
+        await scenario.days(5)
+        early = await scenario.do(scenario.officer(2), case, "decision", expect=409, **cancellation)
         assert early["code"] == "hearing_term_runs"
-        await story.days(10)
-        await story.do(story.officer(2), case, "decision", **cancellation)
-        registrar = story.holder(Role.REGISTRAR)
+        await scenario.days(10)
+        await scenario.do(scenario.officer(2), case, "decision", **cancellation)
+        registrar = scenario.holder(Role.REGISTRAR)
 
         async def endings() -> list[Any]:
             history = await registrar.get(f"/v1/members/{unit}/history")
             return [period["ending"] for period in history["periods"]]
 
         async def is_over() -> bool:
-            last = (await story.docket(story.unit(D), case))[-1]
+            last = (await scenario.docket(scenario.unit(D), case))[-1]
             return last["action"] == "effect" and await endings() == ["cancelled"]
 
         async def runs_again() -> bool:
             return await endings() == [None]
 
         await eventually(is_over)
-        await story.do(story.officer(3), case, "publication", text={"zh": "取消成员资格。"})
+        await scenario.do(scenario.officer(3), case, "publication", text={"zh": "取消成员资格。"})
         request = {"text": "请求复议。", "complete": True}
-        await story.do(story.unit(D), case, "reconsideration-request", **request)
+        await scenario.do(scenario.unit(D), case, "reconsideration-request", **request)
         take = {"capacity": "reviewer", "no_conflict": True}
-        same = await story.do(story.officer(2), case, "assignment", expect=403, **take)
+        same = await scenario.do(scenario.officer(2), case, "assignment", expect=403, **take)
         assert same["code"] == "has_another_capacity"
-        await story.do(story.officer(4), case, "assignment", **take)
+        await scenario.do(scenario.officer(4), case, "assignment", **take)
         unclear = {"text": "撤销。", "outcome": "annulled"}
-        refused = await story.do(story.officer(4), case, "reconsideration", expect=422, **unclear)
+        refused = await scenario.do(
+            scenario.officer(4), case, "reconsideration", expect=422, **unclear
+        )
         assert refused["code"] == "membership_unclear"
         annulled = {**unclear, "cancellation": "never_ceased"}
-        await story.do(story.officer(4), case, "reconsideration", **annulled)
+        await scenario.do(scenario.officer(4), case, "reconsideration", **annulled)
         await eventually(runs_again)
-        await story.do(story.officer(3), case, "publication", text={"zh": "复议后撤销。"})
-        result = (await story.unit(A).get("/v1/case-results"))["items"][0]
+        await scenario.do(scenario.officer(3), case, "publication", text={"zh": "复议后撤销。"})
+        result = (await scenario.unit(A).get("/v1/case-results"))["items"][0]
         assert (result["edition"], result["measure"], result["member_id"]) == (2, None, None)
-        again = await story.do(
-            story.unit(D), case, "reconsideration-request", expect=409, **request
+        again = await scenario.do(
+            scenario.unit(D), case, "reconsideration-request", expect=409, **request
         )
         assert again["code"] == "done_before"
 
 
 async def test_a_reconsideration_cannot_be_late_or_increase_the_measure(suite: Suite) -> None:
-    async with association(suite) as story:
-        case = await story.case(C)
-        await story.decided(case, "circular")
+    async with association(suite) as scenario:
+        case = await scenario.case(C)
+        await scenario.decided(case, "circular")
         request = {"text": "请求复议。", "complete": True}
-        await story.do(story.unit(C), case, "reconsideration-request", **request)
-        await story.take(4, case, "reviewer")
+        await scenario.do(scenario.unit(C), case, "reconsideration-request", **request)
+        await scenario.take(4, case, "reviewer")
         heavier = {"text": "加重。", "outcome": "replaced"}
-        refused = await story.do(story.officer(4), case, "reconsideration", expect=409, **heavier)
+        refused = await scenario.do(
+            scenario.officer(4), case, "reconsideration", expect=409, **heavier
+        )
         assert refused["code"] == "heavier_outcome"
-        late = await story.case(B)
-        await story.decided(late, "circular")
-        await story.days(16)
-        refused = await story.do(
-            story.unit(B), late, "reconsideration-request", expect=409, text="请求复议。"
+        late = await scenario.case(B)
+        await scenario.decided(late, "circular")
+        await scenario.days(16)
+        refused = await scenario.do(
+            scenario.unit(B), late, "reconsideration-request", expect=409, text="请求复议。"
         )
         assert refused["code"] == "term_over"
 
 
 async def test_a_report_joins_only_a_case_against_the_same_unit(suite: Suite) -> None:
     """The unit that reported first is part of the file too, but the case is not about it (Art. 22)."""
-    async with association(suite) as story:
-        first, against_reporter = await story.report(A, C), await story.report(B, A)
-        officer = story.officer(3)
-        opened = await story.do(officer, first, "opening", text="立案。", allegations=[CONDUCT])
-        refused = await story.do(
+    async with association(suite) as scenario:
+        first, against_reporter = await scenario.report(A, C), await scenario.report(B, A)
+        officer = scenario.officer(3)
+        opened = await scenario.do(officer, first, "opening", text="立案。", allegations=[CONDUCT])
+        refused = await scenario.do(
             officer,
             against_reporter,
             "joining",
@@ -125,40 +131,40 @@ async def test_a_report_joins_only_a_case_against_the_same_unit(suite: Suite) ->
             case_id=opened["case_id"],
         )
         assert refused["code"] == "source_unknown"
-        again = await story.report(B, C)
-        await story.do(officer, again, "joining", text="并案。", case_id=opened["case_id"])
+        again = await scenario.report(B, C)
+        await scenario.do(officer, again, "joining", text="并案。", case_id=opened["case_id"])
 
 
 async def test_a_decision_is_announced_as_a_decision(suite: Suite) -> None:
     """Only the text names the measure, because e-mail and groups get the title."""
-    async with association(suite) as story:
-        await story.decided(await story.case(C), "circular")
+    async with association(suite) as scenario:
+        await scenario.decided(await scenario.case(C), "circular")
 
         async def is_decided() -> bool:
-            return any("decided" in n["title"]["en"] for n in await story.inbox(C))
+            return any("decided" in n["title"]["en"] for n in await scenario.inbox(C))
 
         await eventually(is_decided)
-        first, *_, last = notices = await story.inbox(C)
+        first, *_, last = notices = await scenario.inbox(C)
         assert {notice["kind"] for notice in notices} == {"cases.matter.updated.v1"}
         assert first["title"]["en"].startswith("Answer an allegation by 20")
         assert any(n["title"]["en"].startswith("Comment on the findings") for n in notices)
         assert "decided; you can ask for reconsideration until 20" in last["title"]["en"]
         assert "已作出决定；可于" in last["title"]["zh"]
-        body = (await story.unit(C).get(f"/v1/inbox/{last['id']}"))["body"]
+        body = (await scenario.unit(C).get(f"/v1/inbox/{last['id']}"))["body"]
         assert body["en"].startswith("Decided: internal circular.")
 
 
 async def test_who_handles_cases_finds_the_allegation_on_the_page_and_a_colleague_does_not(
     suite: Suite,
 ) -> None:
-    async with association(suite) as story:
-        unit, people = story.units[C], {}
+    async with association(suite) as scenario:
+        unit, people = scenario.units[C], {}
         for scope in ("circulars", "cases"):
             mandate = {"kind": "entrusted", "name": scope, "subject": {"sub": f"{scope}-{unit}"}}
             body = {**mandate, "scopes": [scope]}
-            await story.unit(C).post(f"/v1/members/{unit}/representatives", body, expect=201)
+            await scenario.unit(C).post(f"/v1/members/{unit}/representatives", body, expect=201)
             people[scope] = Reader(suite, f"{scope}-{unit}", member=unit)
-        await story.investigated(await story.case(C), finding(1))
+        await scenario.investigated(await scenario.case(C), finding(1))
 
         async def notices() -> Any:
             answer = await people["cases"].api.ask("GET", "/v1/inbox")
@@ -174,21 +180,21 @@ async def test_who_handles_cases_finds_the_allegation_on_the_page_and_a_colleagu
 
 async def test_a_case_continues_after_the_report_is_withdrawn(suite: Suite) -> None:
     """Art. 22."""
-    async with association(suite) as story:
-        report = await story.report(A, C)
-        opened = await story.do(
-            story.officer(3), report, "opening", text="立案。", allegations=[CONDUCT]
+    async with association(suite) as scenario:
+        report = await scenario.report(A, C)
+        opened = await scenario.do(
+            scenario.officer(3), report, "opening", text="立案。", allegations=[CONDUCT]
         )
-        withdrawn = await story.do(story.unit(A), report, "withdrawal", text="撤回。")
+        withdrawn = await scenario.do(scenario.unit(A), report, "withdrawal", text="撤回。")
         assert withdrawn["status"] == "withdrawn"
-        case = await story.officer(3).get(f"/v1/violation-cases/{opened['case_id']}")
-        before = len(await story.inbox(A))
-        await story.decided(case, "circular")
-        await story.do(story.officer(3), case, "publication", text={"zh": "内部通报。"})
-        assert (await story.unit(A).get(path_of(report)))["status"] == "withdrawn"
+        case = await scenario.officer(3).get(f"/v1/violation-cases/{opened['case_id']}")
+        before = len(await scenario.inbox(A))
+        await scenario.decided(case, "circular")
+        await scenario.do(scenario.officer(3), case, "publication", text={"zh": "内部通报。"})
+        assert (await scenario.unit(A).get(path_of(report)))["status"] == "withdrawn"
 
         async def has_notice() -> bool:
-            return len(await story.inbox(A)) == before + 1
+            return len(await scenario.inbox(A)) == before + 1
 
         await eventually(has_notice)
 
@@ -196,22 +202,26 @@ async def test_a_case_continues_after_the_report_is_withdrawn(suite: Suite) -> N
 async def test_the_organ_can_open_a_case_from_a_withdrawn_report(
     suite: Suite,
 ) -> None:
-    async with association(suite) as story:
-        report = await story.report(A, C)
-        await story.do(story.unit(A), report, "withdrawal", text="撤回。")
-        case = await story.case(C, source_id=report["id"])
-        assert sorted(case["units"]) == sorted((await story.officer().get(path_of(case)))["units"])
-        assert story.units[A] in (await story.officer().get(path_of(case)))["units"]
-        assert (await story.unit(C).ask("GET", path_of(case))).status_code == 404
+    async with association(suite) as scenario:
+        report = await scenario.report(A, C)
+        await scenario.do(scenario.unit(A), report, "withdrawal", text="撤回。")
+        case = await scenario.case(C, source_id=report["id"])
+        assert sorted(case["units"]) == sorted(
+            (await scenario.officer().get(path_of(case)))["units"]
+        )
+        assert scenario.units[A] in (await scenario.officer().get(path_of(case)))["units"]
+        assert (await scenario.unit(C).ask("GET", path_of(case))).status_code == 404
 
 
 async def test_another_officer_decides_on_the_only_objection_to_a_refusal(suite: Suite) -> None:
-    async with association(suite) as story:
-        report = await story.report(A, C)
-        await story.do(story.officer(1), report, "refusal", text="事实不清。")
-        await story.do(story.unit(A), report, "objection", text="请再审查。")
-        same = await story.do(story.officer(1), report, "refusal", expect=403, text="事实不清。")
+    async with association(suite) as scenario:
+        report = await scenario.report(A, C)
+        await scenario.do(scenario.officer(1), report, "refusal", text="事实不清。")
+        await scenario.do(scenario.unit(A), report, "objection", text="请再审查。")
+        same = await scenario.do(
+            scenario.officer(1), report, "refusal", expect=403, text="事实不清。"
+        )
         assert same["code"] == "has_another_capacity"
-        await story.do(story.officer(2), report, "refusal", text="事实不清。")
-        again = await story.do(story.unit(A), report, "objection", expect=409, text="再次。")
+        await scenario.do(scenario.officer(2), report, "refusal", text="事实不清。")
+        again = await scenario.do(scenario.unit(A), report, "objection", expect=409, text="再次。")
         assert again["code"] == "done_before"

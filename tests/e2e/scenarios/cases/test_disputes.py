@@ -4,7 +4,7 @@ import pytest
 
 from deploy.demo.association import TEXT
 from deploy.demo.caller import path_of
-from tests.support.association import Story, association
+from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
 from tests.support.topologies import Suite
 
@@ -13,64 +13,64 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 A, B, C = range(3)
 
 
-async def in_mediation(story: Story, *others: int) -> dict[str, object]:
+async def in_mediation(scenario: Scenario, *others: int) -> dict[str, object]:
     """A dispute between A and ``others``, in mediation."""
-    dispute = await story.dispute(A, *others)
+    dispute = await scenario.dispute(A, *others)
     for place in (A, *others):
-        dispute = await story.do(story.unit(place), dispute, "mediation-consent")
+        dispute = await scenario.do(scenario.unit(place), dispute, "mediation-consent")
     assert dispute["status"] == "mediation"
     return dispute
 
 
 async def test_a_dispute_continues_after_a_party_withdraws(suite: Suite) -> None:
-    async with association(suite) as story:
-        dispute = await in_mediation(story, B, C)
-        await story.do(story.unit(C), dispute, "withdrawal", text="另行处理。")
-        after = await story.do(story.unit(A), dispute, "offer", text="各自承担费用。")
+    async with association(suite) as scenario:
+        dispute = await in_mediation(scenario, B, C)
+        await scenario.do(scenario.unit(C), dispute, "withdrawal", text="另行处理。")
+        after = await scenario.do(scenario.unit(A), dispute, "offer", text="各自承担费用。")
         assert after["status"] == "mediation"
-        seen = await story.unit(C).get(f"{path_of(dispute)}/docket")
+        seen = await scenario.unit(C).get(f"{path_of(dispute)}/docket")
         assert seen["items"][-1]["action"] == "withdrawal"
-        settled = await story.do(story.unit(B), after, "acceptance", offer=after["version"])
+        settled = await scenario.do(scenario.unit(B), after, "acceptance", offer=after["version"])
         assert settled["status"] == "settled"
 
 
 async def test_a_dispute_ends_if_nothing_happens_in_time(suite: Suite) -> None:
-    async with association(suite) as story:
-        dispute = await story.dispute(A, B)
-        await story.days(31)
-        docket = (await story.unit(B).get(f"{path_of(dispute)}/docket"))["items"]
+    async with association(suite) as scenario:
+        dispute = await scenario.dispute(A, B)
+        await scenario.days(31)
+        docket = (await scenario.unit(B).get(f"{path_of(dispute)}/docket"))["items"]
         assert [e["action"] for e in docket] == ["filing", "reminder", "reminder", "ending"]
-        assert (await story.unit(A).get(path_of(dispute)))["status"] == "ended"
+        assert (await scenario.unit(A).get(path_of(dispute)))["status"] == "ended"
 
 
 async def test_an_offer_to_one_party_settles_the_dispute_in_part(suite: Suite) -> None:
     """The settlement binds only the parties that accepted it."""
-    async with association(suite) as story:
-        dispute = await in_mediation(story, B, C)
-        offer = await story.do(
-            story.unit(A), dispute, "offer", text="我方让步。", to=[story.units[B]]
+    async with association(suite) as scenario:
+        dispute = await in_mediation(scenario, B, C)
+        offer = await scenario.do(
+            scenario.unit(A), dispute, "offer", text="我方让步。", to=[scenario.units[B]]
         )
-        refused = await story.do(
-            story.unit(C), offer, "acceptance", expect=409, offer=offer["version"]
+        refused = await scenario.do(
+            scenario.unit(C), offer, "acceptance", expect=409, offer=offer["version"]
         )
         assert refused["code"] == "offer_not_open"
-        after = await story.do(story.unit(B), offer, "acceptance", offer=offer["version"])
-        docket = (await story.unit(C).get(f"{path_of(dispute)}/docket"))["items"]
+        after = await scenario.do(scenario.unit(B), offer, "acceptance", offer=offer["version"])
+        docket = (await scenario.unit(C).get(f"{path_of(dispute)}/docket"))["items"]
         assert (after["status"], docket[-1]["action"]) == ("mediation", "partial-settlement")
 
 
 async def test_only_members_can_be_parties(suite: Suite) -> None:
-    async with association(suite) as story:
-        unit = story.unit(A)
+    async with association(suite) as scenario:
+        unit = scenario.unit(A)
         unknown = "mem_" + "0" * 32
         refused = await unit.post("/v1/disputes", {"parties": [unknown], "text": TEXT}, expect=409)
         assert (refused["code"], refused["errors"][0]["pointer"]) == ("not_members", "/parties/0")
-        alone = {"parties": [story.units[A]], "text": TEXT}
+        alone = {"parties": [scenario.units[A]], "text": TEXT}
         assert (await unit.post("/v1/disputes", alone, expect=422))["code"] == "too_few_parties"
-        await story.unit(B).post(f"/v1/members/{story.units[B]}/withdrawal", {})
-        filed = {"parties": [story.units[A]], "text": TEXT}
+        await scenario.unit(B).post(f"/v1/members/{scenario.units[B]}/withdrawal", {})
+        filed = {"parties": [scenario.units[A]], "text": TEXT}
 
         async def is_refused() -> bool:
-            return (await story.unit(B).ask("POST", "/v1/disputes", filed)).status_code == 409
+            return (await scenario.unit(B).ask("POST", "/v1/disputes", filed)).status_code == 409
 
         await eventually(is_refused)

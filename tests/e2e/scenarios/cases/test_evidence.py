@@ -29,18 +29,18 @@ def shown(document: dict[str, Any], title: str = "证据一 Exhibit 1") -> list[
 
 async def test_documents_of_a_dispute_cannot_be_used_in_reports(suite: Suite) -> None:
     """Art. 21. This does not apply to documents that existed before the dispute."""
-    async with association(suite) as story:
-        unit = story.unit(A)
-        content, older = story.units[A].encode(), story.units[B].encode()
+    async with association(suite) as scenario:
+        unit = scenario.unit(A)
+        content, older = scenario.units[A].encode(), scenario.units[B].encode()
         proposal = await uploaded(unit, content)
         existing = await uploaded(unit, older, "?existing=true")
-        dispute = await story.dispute(A, B)
+        dispute = await scenario.dispute(A, B)
         documents = [*shown(proposal), *shown(existing)]
-        await story.do(unit, dispute, "offer", text="方案。", documents=documents)
+        await scenario.do(unit, dispute, "offer", text="方案。", documents=documents)
 
         async def reporting(document: dict[str, Any], expect: int) -> Any:
             allegation = {**CONDUCT, "citation": "第十三条"}
-            report = {"respondent": story.units[B], "text": TEXT, "allegations": [allegation]}
+            report = {"respondent": scenario.units[B], "text": TEXT, "allegations": [allegation]}
             return await unit.post(
                 "/v1/reports", {**report, "documents": shown(document)}, expect=expect
             )
@@ -48,9 +48,9 @@ async def test_documents_of_a_dispute_cannot_be_used_in_reports(suite: Suite) ->
         for same in (proposal, await uploaded(unit, content)):
             assert (await reporting(same, 409))["code"] == "document_of_dispute"
         await reporting(await uploaded(unit, older), 201)
-        stolen = await story.unit(C).post(
+        stolen = await scenario.unit(C).post(
             "/v1/disputes",
-            {"parties": [story.units[B]], "text": TEXT, "documents": shown(proposal)},
+            {"parties": [scenario.units[B]], "text": TEXT, "documents": shown(proposal)},
             expect=422,
         )
         assert (stolen["code"], stolen["errors"][0]["pointer"]) == (
@@ -61,113 +61,113 @@ async def test_documents_of_a_dispute_cannot_be_used_in_reports(suite: Suite) ->
 
 async def test_evidence_does_not_reveal_the_reporter(suite: Suite) -> None:
     """The respondent sees a document from the report under the title that the officer gave it."""
-    async with association(suite) as story:
+    async with association(suite) as scenario:
         content = b"SECRET " * 200_000
-        document = await uploaded(story.unit(A), content)
-        report = await story.unit(A).post(
+        document = await uploaded(scenario.unit(A), content)
+        report = await scenario.unit(A).post(
             "/v1/reports",
             {
-                "respondent": story.units[C],
+                "respondent": scenario.units[C],
                 "text": TEXT,
                 "allegations": [{**CONDUCT, "citation": "第十三条"}],
                 "documents": shown(document, "A's own title"),
             },
             expect=201,
         )
-        opened = await story.do(
-            story.officer(1), report, "opening", text="立案。", allegations=[CONDUCT]
+        opened = await scenario.do(
+            scenario.officer(1), report, "opening", text="立案。", allegations=[CONDUCT]
         )
-        case = await story.officer(1).get(f"/v1/violation-cases/{opened['case_id']}")
-        await story.take(1, case, "investigator")
+        case = await scenario.officer(1).get(f"/v1/violation-cases/{opened['case_id']}")
+        await scenario.take(1, case, "investigator")
         path = httpx.URL(document["url"]).path
-        assert (await story.unit(C).ask("GET", path)).status_code == 404
-        await story.do(
-            story.officer(1), case, "service", text="请陈述。", documents=shown(document)
+        assert (await scenario.unit(C).ask("GET", path)).status_code == 404
+        await scenario.do(
+            scenario.officer(1), case, "service", text="请陈述。", documents=shown(document)
         )
-        answer = await story.unit(C).ask("GET", path, expect=200)
+        answer = await scenario.unit(C).ask("GET", path, expect=200)
         assert answer.content == content
         assert answer.headers["content-disposition"].startswith("attachment; filename*=UTF-8''")
         assert "own" not in answer.headers["content-disposition"]
-        (exhibit,) = (await story.docket(story.unit(C), case))[-1]["documents"]
+        (exhibit,) = (await scenario.docket(scenario.unit(C), case))[-1]["documents"]
         assert (exhibit["title"], exhibit["sha256"]) == (
             "证据一 Exhibit 1",
             hashlib.sha256(content).hexdigest(),
         )
         erasure = {"reason": "含第三人个人信息。"}
-        await story.unit(C).post(f"{path}/erasure", erasure, expect=403)
-        for officer in (story.officer(1), story.officer(2)):
+        await scenario.unit(C).post(f"{path}/erasure", erasure, expect=403)
+        for officer in (scenario.officer(1), scenario.officer(2)):
             await officer.post(f"{path}/erasure", erasure)
-        gone = (await story.unit(C).ask("GET", path, expect=409)).json()
+        gone = (await scenario.unit(C).ask("GET", path, expect=409)).json()
         assert (gone["code"], gone["sha256"]) == ("document_erased", exhibit["sha256"])
 
 
 async def test_an_unfiled_document_is_deleted_after_a_day(suite: Suite) -> None:
-    async with association(suite) as story:
-        unit = story.unit(A)
-        key = {"Idempotency-Key": story.units[A]}
+    async with association(suite) as scenario:
+        unit = scenario.unit(A)
+        key = {"Idempotency-Key": scenario.units[A]}
         first = await unit.post("/v1/documents", content=b"one", headers=key, expect=201)
         assert await unit.post("/v1/documents", content=b"one", headers=key, expect=201) == first
         await unit.post("/v1/documents", content=b"two", headers=key, expect=422)
         await unit.post("/v1/documents", content=b"", expect=422)
-        await story.person().post("/v1/documents", content=b"1" * (20 * 1024**2 + 1), expect=413)
-        await story.days(2)
+        await scenario.person().post("/v1/documents", content=b"1" * (20 * 1024**2 + 1), expect=413)
+        await scenario.days(2)
         assert (await unit.ask("GET", httpx.URL(first["url"]).path)).status_code == 404
 
 
 async def test_an_inspection_leads_to_a_case(suite: Suite) -> None:
     """Art. 19. Only the unit and the organ see the unit's answer. Its documents can be used as evidence."""
-    async with association(suite) as story:
-        asked = [story.units[place] for place in (A, B, D)]
+    async with association(suite) as scenario:
+        asked = [scenario.units[place] for place in (A, B, D)]
         question = {
             "text": "请就第十三条自查。",
             "provisions": ["art_13"],
             "audience": {"kind": "members", "members": asked},
         }
-        officer = story.officer(1)
+        officer = scenario.officer(1)
         inspection = await officer.post("/v1/inspections", question, expect=201)
         answers = f"{path_of(inspection)}/assessments"
 
         async def have_notices() -> bool:
-            return [len(await story.inbox(place)) for place in (A, B, C, D)] == [1, 1, 0, 1]
+            return [len(await scenario.inbox(place)) for place in (A, B, C, D)] == [1, 1, 0, 1]
 
         await eventually(have_notices)
-        document = await uploaded(story.unit(D), story.units[D].encode())
+        document = await uploaded(scenario.unit(D), scenario.units[D].encode())
         answer = {"text": "自查报告。", "documents": shown(document)}
-        assessment = await story.unit(D).post(answers, answer, expect=201)
-        assert (await story.unit(D).post(answers, answer, expect=409))["code"] == "done_before"
-        assert (await story.unit(C).ask("POST", answers, answer)).status_code == 404
-        assert (await story.unit(A).ask("GET", path_of(assessment))).status_code == 404
-        conflict = {"unit": story.units[D], "reason": "亲属关系。"}
-        await story.officer(4).post("/v1/recusals", conflict, expect=201)
-        assert (await story.officer(4).ask("GET", path_of(assessment))).status_code == 404
+        assessment = await scenario.unit(D).post(answers, answer, expect=201)
+        assert (await scenario.unit(D).post(answers, answer, expect=409))["code"] == "done_before"
+        assert (await scenario.unit(C).ask("POST", answers, answer)).status_code == 404
+        assert (await scenario.unit(A).ask("GET", path_of(assessment))).status_code == 404
+        conflict = {"unit": scenario.units[D], "reason": "亲属关系。"}
+        await scenario.officer(4).post("/v1/recusals", conflict, expect=201)
+        assert (await scenario.officer(4).ask("GET", path_of(assessment))).status_code == 404
 
-        case = await story.case(D, source_id=assessment["id"])
-        await story.take(1, case, "investigator")
-        await story.do(officer, case, "service", text="请陈述。", documents=shown(document))
+        case = await scenario.case(D, source_id=assessment["id"])
+        await scenario.take(1, case, "investigator")
+        await scenario.do(officer, case, "service", text="请陈述。", documents=shown(document))
         silent = await officer.get(f"{path_of(inspection)}/unanswered")
         assert {unit["member_id"] for unit in silent["items"]} == {asked[0], asked[1]}
-        returned = await story.do(officer, assessment, "returning", text="请补充。")
+        returned = await scenario.do(officer, assessment, "returning", text="请补充。")
         assert returned["deadlines"][0]["rule"] == "inspection.answer_term"
-        await story.do(story.unit(D), assessment, "answer", text="补充如下。")
-        await story.do(officer, assessment, "review", text="已审阅。")
-        await story.do(officer, inspection, "closure", text="检查报告。")
-        late = await story.unit(A).post(answers, {"text": "迟。"}, expect=409)
+        await scenario.do(scenario.unit(D), assessment, "answer", text="补充如下。")
+        await scenario.do(officer, assessment, "review", text="已审阅。")
+        await scenario.do(officer, inspection, "closure", text="检查报告。")
+        late = await scenario.unit(A).post(answers, {"text": "迟。"}, expect=409)
         assert late["code"] == "not_asked"
 
 
 async def test_conduct_is_judged_by_the_version_in_force_at_the_time(suite: Suite) -> None:
     """Art. 22. If the provision was amended during the conduct, the allegation is split into one for each version."""
-    async with association(suite) as story:
-        officer = story.officer(1)
-        await story.amend("art_13")
+    async with association(suite) as scenario:
+        officer = scenario.officer(1)
+        await scenario.amend("art_13")
         versions = (await officer.get("/v1/convention/versions"))["items"]
         second, first = (version["in_force_on"] for version in versions[:2])
-        await story.days(10)
+        await scenario.days(10)
 
         async def judged(provision: str) -> list[tuple[int, str]]:
             alleged = {**CONDUCT, "provision": provision, "from_on": "1999-01-01"}
-            case = await story.case(C, allegations=[alleged])
-            details = (await story.docket(officer, case))[0]["details"]
+            case = await scenario.case(C, allegations=[alleged])
+            details = (await scenario.docket(officer, case))[0]["details"]
             return [(a["convention_version"], a["from_on"]) for a in details["allegations"]]
 
         async def is_known() -> bool:
@@ -180,7 +180,7 @@ async def test_conduct_is_judged_by_the_version_in_force_at_the_time(suite: Suit
             ({"from_on": "1999-01-01", "to_on": "1999-12-31"}, "outside_membership"),
         ):
             alleged = {"allegations": [{**CONDUCT, **change}]}
-            opening = {"respondent": story.units[C], "text": "抽查发现。", **alleged}
+            opening = {"respondent": scenario.units[C], "text": "抽查发现。", **alleged}
             refused = await officer.post("/v1/violation-cases", opening, expect=422)
             assert refused["code"] == code
 
@@ -188,21 +188,21 @@ async def test_conduct_is_judged_by_the_version_in_force_at_the_time(suite: Suit
 async def test_a_person_who_reports_sees_whether_the_report_is_open_and_why_it_was_refused(
     suite: Suite,
 ) -> None:
-    async with association(suite) as story:
+    async with association(suite) as scenario:
         tip = {
-            "respondent": story.units[C],
+            "respondent": scenario.units[C],
             "text": "线索。",
             "allegations": [{**CONDUCT, "citation": "第十三条"}],
         }
-        report = await story.person().post("/v1/reports", tip, expect=201)
+        report = await scenario.person().post("/v1/reports", tip, expect=201)
         assert (report["status"], report["allowed_actions"], report["deadlines"]) == (
             "open",
             ["response"],
             [],
         )
-        await story.do(story.officer(1), report, "refusal", text="不予立案。")
-        after = await story.person().get(path_of(report))
-        docket = await story.docket(story.person(), report)
+        await scenario.do(scenario.officer(1), report, "refusal", text="不予立案。")
+        after = await scenario.person().get(path_of(report))
+        docket = await scenario.docket(scenario.person(), report)
         assert (after["status"], [e["action"] for e in docket]) == ("closed", ["tip", "refusal"])
-        own = await story.unit(C).post("/v1/reports", tip, expect=201)
+        own = await scenario.unit(C).post("/v1/reports", tip, expect=201)
         assert (own["status"], own["allowed_actions"]) == ("open", ["response"])

@@ -18,13 +18,15 @@ C, D, E = 2, 3, 4
 async def test_a_council_member_finds_one_case_on_the_home_page_and_reviews_it(
     suite: Suite,
 ) -> None:
-    async with association(suite) as story:
-        other, case = await story.case(D), await story.case(C)
-        await story.decided(case, "circular")
-        await story.do(story.unit(C), case, "reconsideration-request", text="复议。", complete=True)
-        account, page = f"dev:{story.units[E]}", page_of(case)
+    async with association(suite) as scenario:
+        other, case = await scenario.case(D), await scenario.case(C)
+        await scenario.decided(case, "circular")
+        await scenario.do(
+            scenario.unit(C), case, "reconsideration-request", text="复议。", complete=True
+        )
+        account, page = f"dev:{scenario.units[E]}", page_of(case)
         for_unit, council = (
-            Reader.of_unit(suite, story.units[E]),
+            Reader.of_unit(suite, scenario.units[E]),
             Reader(suite, account, member="none"),
         )
         first = Reader(suite, "first", Role.REGISTRAR, Role.CASE_OFFICER)
@@ -33,7 +35,7 @@ async def test_a_council_member_finds_one_case_on_the_home_page_and_reviews_it(
         named = {"name": "周理事", "account": account, "only_case": case["id"]}
         kept = await first.api.ask("POST", "/v1/officers", named)
         assert page not in await for_unit.html("/")
-        await story.holder(Role.SECRETARY).agree(kept.json())
+        await scenario.holder(Role.SECRETARY).agree(kept.json())
 
         async def finds_it() -> bool:
             return page in await council.html("/")
@@ -46,7 +48,7 @@ async def test_a_council_member_finds_one_case_on_the_home_page_and_reviews_it(
         await council.api.act(case, "assignment", {"capacity": "reviewer", "no_conflict": True})
         await council.api.act(case, "reconsideration", {"outcome": "confirmed", "text": "维持。"})
         assert "The case for which you were named" in await council.text("/")
-        await story.do(story.officer(1), case, "publication", text={"zh": "维持。"})
+        await scenario.do(scenario.officer(1), case, "publication", text={"zh": "维持。"})
         assert (await council.api.ask("GET", path_of(case))).status_code == 404
 
 

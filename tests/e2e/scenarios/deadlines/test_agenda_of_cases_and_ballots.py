@@ -9,7 +9,7 @@ import pytest
 from deploy.demo.association import TEXT
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
-from tests.support.association import Story, association
+from tests.support.association import Scenario, association
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -32,53 +32,53 @@ OF_NOTICES = {
 
 
 async def test_the_next_90_days_are_as_listed_if_nobody_acts(suite: Suite) -> None:
-    async with association(suite, MEMBERS) as story:
-        matters = await begin_everything(story)
-        readers = [story.holder(Role.SECRETARY), story.officer(1), story.mediator(1)]
-        readers += [story.unit(place) for place in range(MEMBERS)]
+    async with association(suite, MEMBERS) as scenario:
+        matters = await begin_everything(scenario)
+        readers = [scenario.holder(Role.SECRETARY), scenario.officer(1), scenario.mediator(1)]
+        readers += [scenario.unit(place) for place in range(MEMBERS)]
         began = datetime.fromisoformat((await readers[0].get("/v1/test-clock"))["now"])
         until, listed = await listed_for(readers)
-        await story.days(91)
-        happened = await entries_of(story, matters, began) | await notices_of(story, began)
+        await scenario.days(91)
+        happened = await entries_of(scenario, matters, began) | await notices_of(scenario, began)
         happened = {act for act in happened if act[2] < until + LATE}
         assert len(listed) > 20
         assert unmatched(happened, listed) == set()
         assert unmatched(listed, happened) == set()
 
 
-async def begin_everything(story: Story) -> list[dict[str, Any]]:
+async def begin_everything(scenario: Scenario) -> list[dict[str, Any]]:
     """One matter in each stage that has a deadline, and a proposal in each stage of a ballot.
 
     Returns the matters.
     """
-    secretary, decider = story.holder(Role.SECRETARY), story.officer(2)
-    adopted = await propose(story, secretary, "art_5")
-    await story.days(16)
+    secretary, decider = scenario.holder(Role.SECRETARY), scenario.officer(2)
+    adopted = await propose(scenario, secretary, "art_5")
+    await scenario.days(16)
     for place in range(MEMBERS):
         vote = {"choice": "for"}
-        await story.unit(place).ask("PUT", f"/v1/{adopted}/vote", vote, expect=200)
-    decided = await story.investigated(await story.case(C))
-    await propose(story, secretary, "art_6")
-    heard = await story.investigated(await story.case(D))
-    await story.take(2, decided, "decider")
-    await story.do(decider, decided, "decision", text="依第二十三条。", measure="circular")
-    await propose(story, secretary, "art_7")
-    await propose(story, story.unit(A), "art_8")
-    served = await story.case(E)
-    await story.take(1, served, "investigator")
-    await story.do(story.officer(1), served, "service", text="请陈述意见。")
-    report, refused = await story.report(A, B), await story.report(A, C)
-    await story.do(story.officer(1), refused, "refusal", text="证据不足。")
-    talks, mediated = await story.dispute(A, B), await story.dispute(A, C)
+        await scenario.unit(place).ask("PUT", f"/v1/{adopted}/vote", vote, expect=200)
+    decided = await scenario.investigated(await scenario.case(C))
+    await propose(scenario, secretary, "art_6")
+    heard = await scenario.investigated(await scenario.case(D))
+    await scenario.take(2, decided, "decider")
+    await scenario.do(decider, decided, "decision", text="依第二十三条。", measure="circular")
+    await propose(scenario, secretary, "art_7")
+    await propose(scenario, scenario.unit(A), "art_8")
+    served = await scenario.case(E)
+    await scenario.take(1, served, "investigator")
+    await scenario.do(scenario.officer(1), served, "service", text="请陈述意见。")
+    report, refused = await scenario.report(A, B), await scenario.report(A, C)
+    await scenario.do(scenario.officer(1), refused, "refusal", text="证据不足。")
+    talks, mediated = await scenario.dispute(A, B), await scenario.dispute(A, C)
     for place in (A, C):
-        await story.do(story.unit(place), mediated, "mediation-consent")
+        await scenario.do(scenario.unit(place), mediated, "mediation-consent")
     asked = {"text": "请自查。", "provisions": ["art_13"], "audience": {"kind": "all"}}
-    inspection = await story.officer(1).post("/v1/inspections", asked, expect=201)
-    others = await story.case(B), report, refused, talks, mediated, inspection
+    inspection = await scenario.officer(1).post("/v1/inspections", asked, expect=201)
+    others = await scenario.case(B), report, refused, talks, mediated, inspection
     return [decided, heard, served, *others]
 
 
-async def propose(story: Story, caller: Caller, provision: str) -> str:
+async def propose(scenario: Scenario, caller: Caller, provision: str) -> str:
     """The path of a new proposal."""
     base = (await caller.get("/v1/convention"))["version"]["version"]
     draft = {
@@ -110,11 +110,13 @@ async def listed_for(readers: list[Caller]) -> tuple[datetime, set[Act]]:
     return until, {act for act in listed if act[2] <= until}
 
 
-async def entries_of(story: Story, matters: list[dict[str, Any]], began: datetime) -> set[Act]:
+async def entries_of(
+    scenario: Scenario, matters: list[dict[str, Any]], began: datetime
+) -> set[Act]:
     """The docket entries that the service itself has made since ``began``."""
     found = set[Act]()
     for matter in matters:
-        for caller in (story.officer(1), *map(story.unit, (A, B, C, D, E))):
+        for caller in (scenario.officer(1), *map(scenario.unit, (A, B, C, D, E))):
             answer = await caller.ask("GET", f"{path_of(matter)}/docket?limit=200")
             for entry in answer.json()["items"] if answer.status_code == 200 else ():
                 at = datetime.fromisoformat(entry["entered_at"])
@@ -123,10 +125,10 @@ async def entries_of(story: Story, matters: list[dict[str, Any]], began: datetim
     return found
 
 
-async def notices_of(story: Story, began: datetime) -> set[Act]:
+async def notices_of(scenario: Scenario, began: datetime) -> set[Act]:
     """What the members and the secretary were told about proposals since ``began``."""
     found = set[Act]()
-    for reader in (story.unit(A), story.holder(Role.SECRETARY)):
+    for reader in (scenario.unit(A), scenario.holder(Role.SECRETARY)):
         for notice in (await reader.get("/v1/inbox?limit=200"))["items"]:
             at = datetime.fromisoformat(notice["issued_at"])
             _, about, what, *_ = notice["kind"].split(".")

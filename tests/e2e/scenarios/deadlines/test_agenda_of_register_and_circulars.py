@@ -9,7 +9,7 @@ import pytest
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
 from tests.e2e.scenarios.deadlines.test_agenda_of_cases_and_ballots import Act, unmatched
-from tests.support.association import Story, association
+from tests.support.association import Scenario, association
 from tests.support.topologies import Suite
 from tests.support.world import completed
 
@@ -21,16 +21,20 @@ AGENDAS = "membership-agenda", "notifications-agenda"
 
 
 async def test_the_register_and_circulars_do_what_is_listed_if_nobody_acts(suite: Suite) -> None:
-    async with association(suite, 4) as story:
-        applications, circulars = await begin_everything(story)
-        readers = [story.holder(Role.REGISTRAR), story.holder(Role.SECRETARY), story.person()]
-        readers += map(story.unit, range(4))
-        began = await now_of(story)
+    async with association(suite, 4) as scenario:
+        applications, circulars = await begin_everything(scenario)
+        readers = [
+            scenario.holder(Role.REGISTRAR),
+            scenario.holder(Role.SECRETARY),
+            scenario.person(),
+        ]
+        readers += map(scenario.unit, range(4))
+        began = await now_of(scenario)
         until, listed = await listed_for(readers)
-        await story.days(91)
+        await scenario.days(91)
         happened = {
-            *await changes_of(story, applications, circulars),
-            *await reminders_of(story, began),
+            *await changes_of(scenario, applications, circulars),
+            *await reminders_of(scenario, began),
         }
         happened = {act for act in happened if began < act[2] <= until}
         assert unmatched(happened, listed) == set()
@@ -45,38 +49,38 @@ async def test_the_register_and_circulars_do_what_is_listed_if_nobody_acts(suite
         }
 
 
-async def now_of(story: Story) -> datetime:
-    return datetime.fromisoformat((await story.person().get("/v1/test-clock"))["now"])
+async def now_of(scenario: Scenario) -> datetime:
+    return datetime.fromisoformat((await scenario.person().get("/v1/test-clock"))["now"])
 
 
-async def begin_everything(story: Story) -> tuple[list[Any], list[Any]]:
+async def begin_everything(scenario: Scenario) -> tuple[list[Any], list[Any]]:
     """Everything that the two services do by themselves one day. Returns the applications and the circulars."""
-    registrar, secretary = story.holder(Role.REGISTRAR), story.holder(Role.SECRETARY)
-    today = (await now_of(story)).date()
+    registrar, secretary = scenario.holder(Role.REGISTRAR), scenario.holder(Role.SECRETARY)
+    today = (await now_of(scenario)).date()
     applications = []
     for identifier in IDENTIFIERS:
-        body = {**completed(f"person-{story.units[0]}"), "identifier": identifier}
-        applications.append(await story.person().post("/v1/applications", body, expect=201))
+        body = {**completed(f"person-{scenario.units[0]}"), "identifier": identifier}
+        applications.append(await scenario.person().post("/v1/applications", body, expect=201))
     await registrar.post(f"{path_of(applications[0])}/approval", headers={"If-Match": "*"})
 
     leaving = {"effective_on": str(today + timedelta(days=40))}
-    member = f"/v1/members/{story.units[LEAVES]}"
-    await story.unit(LEAVES).post(f"{member}/withdrawal", leaving, headers={"If-Match": "*"})
-    ended = f"/v1/members/{story.units[ENDS]}"
+    member = f"/v1/members/{scenario.units[LEAVES]}"
+    await scenario.unit(LEAVES).post(f"{member}/withdrawal", leaving, headers={"If-Match": "*"})
+    ended = f"/v1/members/{scenario.units[ENDS]}"
     shown = await registrar.post(
         f"{ended}/dissolution", {"evidence": "2026-118"}, headers={"If-Match": "*"}
     )
     (announced,) = shown["details"]["announced_endings"]
-    second = story.as_("another registrar", Role.REGISTRAR)
+    second = scenario.as_("another registrar", Role.REGISTRAR)
     await second.post(f"/v1/endings/{announced['id']}/confirmation")
     name = {"legal_name_zh": "北京更名网络有限公司", "valid_from": str(today + timedelta(days=50))}
-    path = f"/v1/members/{story.units[RENAMED]}"
+    path = f"/v1/members/{scenario.units[RENAMED]}"
     await registrar.ask("PATCH", path, name, headers={"If-Match": "*"}, expect=200)
 
     circulars = []
     for act, body in (
         ("issue", None),
-        ("scheduling", {"issue_at": (await now_of(story) + timedelta(days=5)).isoformat()}),
+        ("scheduling", {"issue_at": (await now_of(scenario) + timedelta(days=5)).isoformat()}),
     ):
         draft = {
             "category": "regulation",
@@ -111,9 +115,9 @@ async def listed_for(readers: list[Caller]) -> tuple[datetime, set[Act]]:
     return until, {act for act in listed if act[2] <= until}
 
 
-async def changes_of(story: Story, applications: list[Any], circulars: list[Any]) -> set[Act]:
+async def changes_of(scenario: Scenario, applications: list[Any], circulars: list[Any]) -> set[Act]:
     """When the objects of the story were changed last, which nobody but the services has done."""
-    registrar, secretary = story.holder(Role.REGISTRAR), story.holder(Role.SECRETARY)
+    registrar, secretary = scenario.holder(Role.REGISTRAR), scenario.holder(Role.SECRETARY)
     found = set[Act]()
     for application in applications:
         shown = await registrar.get(path_of(application))
@@ -126,7 +130,7 @@ async def changes_of(story: Story, applications: list[Any], circulars: list[Any]
         (ENDS, "end_of_membership"),
         (RENAMED, "particulars"),
     ):
-        shown = await registrar.get(f"/v1/members/{story.units[place]}")
+        shown = await registrar.get(f"/v1/members/{scenario.units[place]}")
         ending = endings.get(shown["id"])
         path = f"endings/{ending}" if ending else f"members/{shown['id']}"
         found.add((path, what, datetime.fromisoformat(shown["updated_at"])))
@@ -138,10 +142,10 @@ async def changes_of(story: Story, applications: list[Any], circulars: list[Any]
     return found
 
 
-async def reminders_of(story: Story, began: datetime) -> set[Act]:
+async def reminders_of(scenario: Scenario, began: datetime) -> set[Act]:
     """The reminders to acknowledge that a unit got."""
     found = set[Act]()
-    for notice in (await story.unit(STAYS).get("/v1/inbox?limit=200"))["items"]:
+    for notice in (await scenario.unit(STAYS).get("/v1/inbox?limit=200"))["items"]:
         at = datetime.fromisoformat(notice["issued_at"])
         if at > began and "acknowledgement_due" in notice["kind"]:
             found.add((re.sub(r".*/v1/", "", notice["link"]), "reminder", at))

@@ -18,15 +18,15 @@ A, B = range(2)
 
 
 async def test_a_member_subscribes_to_its_last_days(suite: Suite) -> None:
-    async with association(suite) as story:
-        dispute = await story.dispute(A, B)
-        base = (await story.unit(A).get("/v1/convention"))["version"]["version"]
+    async with association(suite) as scenario:
+        dispute = await scenario.dispute(A, B)
+        base = (await scenario.unit(A).get("/v1/convention"))["version"]["version"]
         change = {"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}
         words = {"title": {"zh": "修改第五条"}, "reasons": {"zh": "更为清楚。"}}
         draft = {"base_version": base, "changes": [change], **words}
-        await story.holder(Role.SECRETARY).post("/v1/proposals", draft, expect=201)
-        token = suite.issuer.token(sub=f"dev:{story.units[B]}", roles=[])
-        cookies = {"Cookie": f"{TOKEN}={token}; {MEMBER}={story.units[B]}"}
+        await scenario.holder(Role.SECRETARY).post("/v1/proposals", draft, expect=201)
+        token = suite.issuer.token(sub=f"dev:{scenario.units[B]}", roles=[])
+        cookies = {"Cookie": f"{TOKEN}={token}; {MEMBER}={scenario.units[B]}"}
 
         page = await suite.http.get("/en/agenda", headers=cookies)
         assert "Answer to the dispute" in page.text
@@ -48,7 +48,7 @@ async def test_a_member_subscribes_to_its_last_days(suite: Suite) -> None:
             str(e["summary"]) for e in events
         ]
         assert second_opinion.vevent.dtstart.value == events[0].decoded("dtstart")
-        today = date.fromisoformat((await story.unit(A).get("/v1/test-clock"))["now"][:10])
+        today = date.fromisoformat((await scenario.unit(A).get("/v1/test-clock"))["now"][:10])
         assert events[0].decoded("dtstart") - today in (timedelta(30), timedelta(31))
         assert str(events[0]["url"]) == dispute["url"].replace("/v1/", "/en/")
         assert str(events[0]["description"]).startswith("Art. 21: ")

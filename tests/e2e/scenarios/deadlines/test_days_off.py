@@ -14,7 +14,7 @@ from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members impor
 )
 from tests.e2e.scenarios.deadlines.test_agenda_of_cases_and_ballots import propose
 from tests.e2e.scenarios.deadlines.test_agenda_of_register_and_circulars import IDENTIFIERS
-from tests.support.association import Story, association
+from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
 from tests.support.reader import Reader
 from tests.support.topologies import Suite
@@ -28,17 +28,17 @@ DAY = timedelta(days=1)
 SERVICES = ("cases", "amendments", "membership", "notifications")
 
 
-async def set_rule(story: Story, key: str, days: int) -> None:
-    if (await rule(story, key))["days"] != days:
-        kept = await story.holder(Role.SECRETARY).post(
+async def set_rule(scenario: Scenario, key: str, days: int) -> None:
+    if (await rule(scenario, key))["days"] != days:
+        kept = await scenario.holder(Role.SECRETARY).post(
             "/v1/interpretations", saying(key, days=days), expect=409
         )
-        await story.holder(Role.REGISTRAR).agree(kept)
+        await scenario.holder(Role.REGISTRAR).agree(kept)
 
 
-async def enter(story: Story, **body: Any) -> None:
-    kept = await story.holder(Role.SECRETARY).post("/v1/days-off", body, expect=202)
-    await story.holder(Role.REGISTRAR).agree(kept)
+async def enter(scenario: Scenario, **body: Any) -> None:
+    kept = await scenario.holder(Role.SECRETARY).post("/v1/days-off", body, expect=202)
+    await scenario.holder(Role.REGISTRAR).agree(kept)
 
 
 async def last_days(readers: list[Caller]) -> dict[tuple[str, str], date]:
@@ -53,25 +53,27 @@ async def last_days(readers: list[Caller]) -> dict[tuple[str, str], date]:
     return found
 
 
-async def begin_terms(story: Story) -> str:
+async def begin_terms(scenario: Scenario) -> str:
     """A term of each kind. Returns the path of an open ballot."""
-    secretary, registrar = story.holder(Role.SECRETARY), story.holder(Role.REGISTRAR)
-    ballot = f"/v1/{await propose(story, secretary, 'art_5')}"
-    await story.days(26)  # its notice can end after the longest holiday
-    await propose(story, story.unit(A), "art_8")
-    await story.dispute(A, B)
-    await story.report(A, B)
+    secretary, registrar = scenario.holder(Role.SECRETARY), scenario.holder(Role.REGISTRAR)
+    ballot = f"/v1/{await propose(scenario, secretary, 'art_5')}"
+    await scenario.days(26)  # its notice can end after the longest holiday
+    await propose(scenario, scenario.unit(A), "art_8")
+    await scenario.dispute(A, B)
+    await scenario.report(A, B)
     asked = {"text": "请自查。", "provisions": ["art_13"], "audience": {"kind": "all"}}
-    await story.officer(1).post("/v1/inspections", asked, expect=201)
+    await scenario.officer(1).post("/v1/inspections", asked, expect=201)
     for identifier in IDENTIFIERS:
-        body = {**completed(f"person-{story.units[0]}"), "identifier": identifier}
-        application = await story.person().post("/v1/applications", body, expect=201)
+        body = {**completed(f"person-{scenario.units[0]}"), "identifier": identifier}
+        application = await scenario.person().post("/v1/applications", body, expect=201)
     await registrar.post(f"{path_of(application)}/approval", headers=ANY)
-    await story.unit(LEAVES).post(f"/v1/members/{story.units[LEAVES]}/withdrawal", headers=ANY)
-    ended = f"/v1/members/{story.units[ENDS]}/dissolution"
+    await scenario.unit(LEAVES).post(
+        f"/v1/members/{scenario.units[LEAVES]}/withdrawal", headers=ANY
+    )
+    ended = f"/v1/members/{scenario.units[ENDS]}/dissolution"
     shown = await registrar.post(ended, {"evidence": "2026-118"}, headers=ANY)
     (ending,) = shown["details"]["announced_endings"]
-    await story.as_("second", Role.REGISTRAR).post(f"/v1/endings/{ending['id']}/confirmation")
+    await scenario.as_("second", Role.REGISTRAR).post(f"/v1/endings/{ending['id']}/confirmation")
     draft = {
         "category": "regulation",
         "title": {"zh": "通知"},
@@ -88,17 +90,17 @@ async def begin_terms(story: Story) -> str:
 async def test_the_secretary_is_reminded_in_december_until_the_year_is_entered(
     suite: Suite,
 ) -> None:
-    async with association(suite, 1) as story:
+    async with association(suite, 1) as scenario:
         office = Reader(suite, "secretary", Role.SECRETARY)
-        await set_rule(story, "holidays.CN", 0)
+        await set_rule(scenario, "holidays.CN", 0)
         assert "does not observe days off" in await office.text("/days-off")
         today = date.fromisoformat((await office.api.get("/v1/days-off"))["today"])
         year = today.year + 1
         while (await office.api.get(f"/v1/days-off?year={year}"))["is_known"]:
             year += 1
-        await set_rule(story, "holidays.CN", 1)
-        await story.days(max((date(year - 1, 12, 2) - today).days, 1))
-        await story.days(1)
+        await set_rule(scenario, "holidays.CN", 1)
+        await scenario.days(max((date(year - 1, 12, 2) - today).days, 1))
+        await scenario.days(1)
         assert len(await heard(office.api, "amendments.days_off.entry_due", 1, str(year))) == 1
         assert "Enter the days off" in await office.text("/")
         assert f"notice for {year} is not known" in await office.text("/days-off")
@@ -108,7 +110,7 @@ async def test_the_secretary_is_reminded_in_december_until_the_year_is_entered(
         )
         assert "Line 2 has no day" in slip.text
         assert "2月30日" in slip.text
-        await enter(story, year=year, days_off="1月1日\n2月1日至9日\n5月1日至5日\n10月1日至7日")
+        await enter(scenario, year=year, days_off="1月1日\n2月1日至9日\n5月1日至5日\n10月1日至7日")
         assert "Enter the days off" not in await office.text("/")
         assert "is not known" not in await office.text("/days-off")
 
@@ -116,12 +118,17 @@ async def test_the_secretary_is_reminded_in_december_until_the_year_is_entered(
 async def test_running_last_days_move_everywhere_when_two_agree_and_never_back(
     suite: Suite,
 ) -> None:
-    async with association(suite, 12) as story:
-        await set_rule(story, "holidays.CN", 1)
-        await set_rule(story, "withdrawal.notice_term", 20)
-        ballot = await begin_terms(story)
-        secretary = story.holder(Role.SECRETARY)
-        readers = [secretary, story.holder(Role.REGISTRAR), story.officer(1), story.unit(B)]
+    async with association(suite, 12) as scenario:
+        await set_rule(scenario, "holidays.CN", 1)
+        await set_rule(scenario, "withdrawal.notice_term", 20)
+        ballot = await begin_terms(scenario)
+        secretary = scenario.holder(Role.SECRETARY)
+        readers = [
+            secretary,
+            scenario.holder(Role.REGISTRAR),
+            scenario.officer(1),
+            scenario.unit(B),
+        ]
         before, rulebook = await last_days(readers), await secretary.get("/v1/rulebook")
         assert {key.partition(".")[0] for key, _ in before} == {
             *("application", "ballot", "circular", "dispute", "ending", "inspection"),
@@ -131,7 +138,7 @@ async def test_running_last_days_move_everywhere_when_two_agree_and_never_back(
         kept = await secretary.post("/v1/days-off", days, expect=202)
         await secretary.agree(kept, expect=403)
         assert before.items() <= (await last_days(readers)).items()
-        await story.holder(Role.REGISTRAR).agree(kept)
+        await scenario.holder(Role.REGISTRAR).agree(kept)
 
         async def all_have_moved() -> bool:
             now = await last_days(readers)
@@ -151,14 +158,16 @@ async def test_running_last_days_move_everywhere_when_two_agree_and_never_back(
             (ENDS, "membership.member.ending_notified", new["ending.objection_term"] + DAY),
             (LEAVES, "membership.member.withdrawal_moved", new["withdrawal.notice_term"] + DAY),
         ):
-            await hears(story.unit(place), kind, str(day))
-        assert len(await heard(story.unit(B), "amendments.days_off.", 1)) == 1
+            await hears(scenario.unit(place), kind, str(day))
+        assert len(await heard(scenario.unit(B), "amendments.days_off.", 1)) == 1
 
         await secretary.post("/v1/days-off", days)  # a second time, nothing changes or waits
-        await enter(story, year=days["year"], days_taken_back=days["days_off"])
+        await enter(scenario, year=days["year"], days_taken_back=days["days_off"])
         today = date.fromisoformat((await secretary.get("/v1/days-off"))["today"])
-        await story.days((before_of(before, "ending.objection_term") - today).days + 1)
-        assert (await story.public().get(f"/v1/members/{story.units[ENDS]}"))["status"] != "ceased"
+        await scenario.days((before_of(before, "ending.objection_term") - today).days + 1)
+        assert (await scenario.public().get(f"/v1/members/{scenario.units[ENDS]}"))[
+            "status"
+        ] != "ceased"
         assert (await last_days(readers)).items() <= after.items()
         (extension,) = (await secretary.get(ballot))["extensions"]
         assert "day off" in extension["reason"]

@@ -9,7 +9,7 @@ import pytest_asyncio
 from deploy.demo.caller import Caller, path_of
 from services.portal.sign_in import MEMBER, TOKEN
 from shared.kernel.actor import Role
-from tests.support.association import Story, association
+from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
 from tests.support.topologies import Suite
 
@@ -21,15 +21,15 @@ LISTS = ("disputes", "reports", "violation-cases", "inspections", "assessments")
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def story(suite: Suite) -> AsyncIterator[Story]:
+async def scenario(suite: Suite) -> AsyncIterator[Scenario]:
     async with association(suite) as made:
         yield made
 
 
-async def appoint(story: Story, place: int, sub: str, kind: str, scope: str) -> Any:
+async def appoint(scenario: Scenario, place: int, sub: str, kind: str, scope: str) -> Any:
     body = {"kind": kind, "name": sub, "subject": {"sub": sub}, "scopes": [scope]}
-    path = f"/v1/members/{story.units[place]}/representatives"
-    return await story.unit(place).post(path, body, expect=201)
+    path = f"/v1/members/{scenario.units[place]}/representatives"
+    return await scenario.unit(place).post(path, body, expect=201)
 
 
 async def until(caller: Caller, status: int, *paths: str) -> None:
@@ -39,8 +39,8 @@ async def until(caller: Caller, status: int, *paths: str) -> None:
     await eventually(answers)
 
 
-async def a_ballot(story: Story) -> str:
-    secretary = story.holder(Role.SECRETARY)
+async def a_ballot(scenario: Scenario) -> str:
+    secretary = scenario.holder(Role.SECRETARY)
     draft = {
         "base_version": 1,
         "changes": [{"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}],
@@ -48,32 +48,32 @@ async def a_ballot(story: Story) -> str:
         "reasons": {"zh": "更为清楚。"},
     }
     path = path_of(await secretary.post("/v1/proposals", draft, expect=201))
-    await story.days(16)
-    await story.unit(A).put(f"{path}/vote", {"choice": "against"})
+    await scenario.days(16)
+    await scenario.unit(A).put(f"{path}/vote", {"choice": "against"})
     return path
 
 
-async def test_one_call_says_who_one_is_and_what_one_may_do(story: Story) -> None:
-    await appoint(story, A, "lawyer", "entrusted", "cases")
-    await appoint(story, B, "lawyer", "entrusted", "all")
-    me = await story.as_("lawyer").get("/v1/me")
+async def test_one_call_says_who_one_is_and_what_one_may_do(scenario: Scenario) -> None:
+    await appoint(scenario, A, "lawyer", "entrusted", "cases")
+    await appoint(scenario, B, "lawyer", "entrusted", "all")
+    me = await scenario.as_("lawyer").get("/v1/me")
     assert (me["subject"]["sub"], me["name"], me["roles"]) == ("lawyer", "lawyer", [])
     assert [(m["member_id"], m["may_read"], m["may_do"]) for m in me["mandates"]] == [
-        (story.units[A], ["cases"], ["cases"]),
-        (story.units[B], EVERYTHING, EVERYTHING),
+        (scenario.units[A], ["cases"], ["cases"]),
+        (scenario.units[B], EVERYTHING, EVERYTHING),
     ]
-    unit = await story.public().get(f"/v1/members/{story.units[A]}")
+    unit = await scenario.public().get(f"/v1/members/{scenario.units[A]}")
     assert me["mandates"][0]["legal_name_zh"] == unit["legal_name_zh"]
 
-    officer = await story.as_("lawyer", Role.MEDIATOR).get("/v1/me")
+    officer = await scenario.as_("lawyer", Role.MEDIATOR).get("/v1/me")
     assert (officer["roles"], officer["mandates"][1]["may_do"]) == (["mediator"], [])
-    stranger = await story.person().get("/v1/me")
+    stranger = await scenario.person().get("/v1/me")
     assert (stranger["name"], stranger["mandates"]) == (None, [])
 
 
-async def test_one_call_names_several_units_and_one_all_sectors(story: Story) -> None:
-    public, units = story.public(), story.units
-    await story.unit(D).post(f"/v1/members/{units[D]}/withdrawal", {})
+async def test_one_call_names_several_units_and_one_all_sectors(scenario: Scenario) -> None:
+    public, units = scenario.public(), scenario.units
+    await scenario.unit(D).post(f"/v1/members/{units[D]}/withdrawal", {})
     asked = f"/v1/members?id={units[A]}&id={units[D]}&id={units[A]}&id=mem_{'0' * 32}"
     found = await public.get(asked)
     statuses = {one["id"]: one["status"] for one in found["items"]}
@@ -97,24 +97,26 @@ async def test_one_call_names_several_units_and_one_all_sectors(story: Story) ->
     assert sectors == (await public.get("/v1/rulebook"))["sectors"] != []
 
 
-async def test_the_page_of_a_unit_shows_which_system_reads(suite: Suite, story: Story) -> None:
-    unit, column = story.units[C], "<th>The system reads matters, votes and agenda</th>"
+async def test_the_page_of_a_unit_shows_which_system_reads(
+    suite: Suite, scenario: Scenario
+) -> None:
+    unit, column = scenario.units[C], "<th>The system reads matters, votes and agenda</th>"
     cookies = {"Cookie": f"{TOKEN}={suite.issuer.token(sub=f'dev:{unit}')}; {MEMBER}={unit}"}
-    mandate = await appoint(story, C, "office", "machine", "circulars")
+    mandate = await appoint(scenario, C, "office", "machine", "circulars")
     page = (await suite.http.get(f"/en/members/{unit}", headers=cookies)).text
     assert "Say what the system may read: office" in page
     assert column not in page
-    await story.unit(C).act(mandate, "reading", {"reads_all": True})
+    await scenario.unit(C).act(mandate, "reading", {"reads_all": True})
     assert column in (await suite.http.get(f"/en/members/{unit}", headers=cookies)).text
 
 
-async def test_a_system_reads_while_it_is_allowed_to_and_never_acts(story: Story) -> None:
-    ballot, unit = await a_ballot(story), story.units[A]
-    dispute, foreign = path_of(await story.dispute(B, A)), path_of(await story.dispute(B, C))
-    mandate = await appoint(story, A, "system", "machine", "circulars")
-    await appoint(story, A, "deputy", "entrusted", "all")
-    await appoint(story, B, "system", "machine", "circulars")
-    system, deputy = story.as_("system", member=unit), story.as_("deputy")
+async def test_a_system_reads_while_it_is_allowed_to_and_never_acts(scenario: Scenario) -> None:
+    ballot, unit = await a_ballot(scenario), scenario.units[A]
+    dispute, foreign = path_of(await scenario.dispute(B, A)), path_of(await scenario.dispute(B, C))
+    mandate = await appoint(scenario, A, "system", "machine", "circulars")
+    await appoint(scenario, A, "deputy", "entrusted", "all")
+    await appoint(scenario, B, "system", "machine", "circulars")
+    system, deputy = scenario.as_("system", member=unit), scenario.as_("deputy")
     closed = [dispute, f"{dispute}/docket", ballot, f"{ballot}/vote"]
     closed += [f"/v1/{name}" for name in LISTS]
     closed += [f"/v1/{name}-agenda" for name in ("cases", "amendments", "membership")]
@@ -123,32 +125,32 @@ async def test_a_system_reads_while_it_is_allowed_to_and_never_acts(story: Story
 
     refused = await deputy.act(mandate, "reading", {"reads_all": True}, 403)
     assert refused["code"] == "reading_not_allowed"
-    mandate = await story.unit(A).act(mandate, "reading", {"reads_all": True})
+    mandate = await scenario.unit(A).act(mandate, "reading", {"reads_all": True})
     await until(system, 200, *closed, "/v1/inbox")
     for path in (f"{dispute}/docket", f"{ballot}/vote", f"/v1/votes/{unit}", "/v1/cases-agenda"):
-        assert await system.get(path) == await story.unit(A).get(path)
+        assert await system.get(path) == await scenario.unit(A).get(path)
     await system.get(foreign, expect=404)
-    await story.as_("system", member=story.units[B]).get(dispute, expect=404)
+    await scenario.as_("system", member=scenario.units[B]).get(dispute, expect=404)
     _, own = (await system.get("/v1/me"))["mandates"]
     assert (own["may_read"], own["may_do"]) == (["cases", "circulars", "vote"], ["circulars"])
 
     for path in (dispute, ballot):
-        actions = (await story.unit(A).get(path))["allowed_actions"]
+        actions = (await scenario.unit(A).get(path))["allowed_actions"]
         assert actions != (await system.get(path))["allowed_actions"] == []
     for method, path, body in (
         *(("POST", f"{dispute}/{action}", {}) for action in ("mediation-consent", "withdrawal")),
-        ("POST", "/v1/disputes", {"parties": [story.units[C]], "text": "争议。"}),
+        ("POST", "/v1/disputes", {"parties": [scenario.units[C]], "text": "争议。"}),
         ("PUT", f"{ballot}/supports", None),
         ("PUT", "/v1/cases-agenda/calendar", {"secret": "x" * 43}),
         ("POST", f"{path_of(mandate)}/reading", {"reads_all": True}),
     ):
         assert (await system.ask(method, path, body, expect=403)).json()["code"] == "no_mandate"
-    for_another = story.as_("system", member=story.units[B])
-    for caller, status in ((system, 403), (story.as_("system"), 403), (for_another, 404)):
+    for_another = scenario.as_("system", member=scenario.units[B])
+    for caller, status in ((system, 403), (scenario.as_("system"), 403), (for_another, 404)):
         await caller.ask("PUT", f"{ballot}/vote", {"choice": "for"}, expect=status)
     await system.get("/v1/proposal-drafts", expect=404)
     for path in ("/v1/reports", "/v1/documents"):  # without the header, not as a private person
-        refused = await story.as_("system").ask("POST", path, {}, expect=403)
+        refused = await scenario.as_("system").ask("POST", path, {}, expect=403)
         assert refused.json()["code"] == "no_mandate"
 
     await deputy.act(mandate, "reading", {"reads_all": False})
@@ -156,42 +158,48 @@ async def test_a_system_reads_while_it_is_allowed_to_and_never_acts(story: Story
     await system.get("/v1/inbox")
 
 
-async def test_a_system_of_the_accused_unit_reads_no_more_than_its_people(story: Story) -> None:
-    report, case = path_of(await story.report(B, C)), await story.case(C)
-    await story.take(1, case, "investigator")
-    await story.do(story.officer(1), case, "service", text="请陈述意见。")
-    mandate = await appoint(story, C, "reader", "machine", "circulars")
-    await story.unit(C).act(mandate, "reading", {"reads_all": True})
-    system = story.as_("reader")
+async def test_a_system_of_the_accused_unit_reads_no_more_than_its_people(
+    scenario: Scenario,
+) -> None:
+    report, case = path_of(await scenario.report(B, C)), await scenario.case(C)
+    await scenario.take(1, case, "investigator")
+    await scenario.do(scenario.officer(1), case, "service", text="请陈述意见。")
+    mandate = await appoint(scenario, C, "reader", "machine", "circulars")
+    await scenario.unit(C).act(mandate, "reading", {"reads_all": True})
+    system = scenario.as_("reader")
     await until(system, 200, path_of(case))
     await until(system, 404, report, f"{report}/docket", f"{report}/letters")
     assert await system.pages("/v1/reports") == []
-    assert await story.docket(system, case) == await story.docket(story.unit(C), case) != []
-    seen, for_people = await system.get(path_of(case)), await story.unit(C).get(path_of(case))
+    assert (
+        await scenario.docket(system, case) == await scenario.docket(scenario.unit(C), case) != []
+    )
+    seen, for_people = await system.get(path_of(case)), await scenario.unit(C).get(path_of(case))
     assert seen == for_people | {"allowed_actions": [], "next_action": None}
 
 
-async def test_a_system_downloads_the_documents_of_its_units_disputes_only(story: Story) -> None:
+async def test_a_system_downloads_the_documents_of_its_units_disputes_only(
+    scenario: Scenario,
+) -> None:
     async def filed_against(place: int, content: bytes) -> str:
-        document = await story.unit(A).post("/v1/documents", content=content, expect=201)
+        document = await scenario.unit(A).post("/v1/documents", content=content, expect=201)
         shown = [{"id": document["id"], "title": "证据一"}]
-        body = {"parties": [story.units[place]], "text": "争议。", "documents": shown}
-        await story.unit(A).post("/v1/disputes", body, expect=201)
-        await story.unit(place).ask("GET", path_of(document), expect=200)
+        body = {"parties": [scenario.units[place]], "text": "争议。", "documents": shown}
+        await scenario.unit(A).post("/v1/disputes", body, expect=201)
+        await scenario.unit(place).ask("GET", path_of(document), expect=200)
         return path_of(document)
 
     own, foreign = await filed_against(B, b"for B"), await filed_against(C, b"for C")
-    mandate = await appoint(story, B, "archive", "machine", "circulars")
-    system = story.as_("archive", member=story.units[B])
+    mandate = await appoint(scenario, B, "archive", "machine", "circulars")
+    system = scenario.as_("archive", member=scenario.units[B])
     await until(system, 200, "/v1/inbox")
     await system.get(own, expect=404)
 
-    mandate = await story.unit(B).act(mandate, "reading", {"reads_all": True})
+    mandate = await scenario.unit(B).act(mandate, "reading", {"reads_all": True})
     await until(system, 200, own)
-    for caller in (system, story.as_("archive")):
+    for caller in (system, scenario.as_("archive")):
         assert (await caller.ask("GET", own, expect=200)).content == b"for B"
         await caller.get(foreign, expect=404)
-    await story.as_("archive", member=story.units[C]).get(foreign, expect=404)
+    await scenario.as_("archive", member=scenario.units[C]).get(foreign, expect=404)
 
-    await story.unit(B).act(mandate, "reading", {"reads_all": False})
+    await scenario.unit(B).act(mandate, "reading", {"reads_all": False})
     await until(system, 404, own)

@@ -169,8 +169,8 @@ async def test_an_older_list_deletes_nothing_and_does_not_overrule_the_unit(suit
     unit = Reader.of_unit(suite, path.rpartition("/")[2])
     await change(unit, path, f"PATCH {path[1:]}", contact_person="赵新")
     report = await imported(suite, workbook([row]), has_changes="true")
-    said = await registrar.text(report)
-    assert all(text in said for text in ("entered something else itself", "赵新", row["联系人"]))
+    message = await registrar.text(report)
+    assert all(text in message for text in ("entered something else itself", "赵新", row["联系人"]))
     gaps = dict.fromkeys(("联系人", "备注", "联系电话")) | {"会内职务": "会长"}
     await imported(suite, workbook([row | gaps]), has_changes="true")
     member = await member_of(suite, row)
@@ -194,8 +194,10 @@ async def test_an_older_list_does_not_replace_the_number_that_the_unit_entered(
     unit = Reader.of_unit(suite, path.rpartition("/")[2])
     await change(unit, path, f"PATCH {path[1:]}", contact_phone="010-69999999")
     report = await imported(suite, workbook([row]), has_changes="true")
-    said = await registrar_of(suite).text(report)
-    assert all(text in said for text in ("the list may be older", "010-69999999", row["联系电话"]))
+    message = await registrar_of(suite).text(report)
+    assert all(
+        text in message for text in ("the list may be older", "010-69999999", row["联系电话"])
+    )
     seen = report.rpartition("/")[2]
     assert f"/en/imports?seen={seen}" in await registrar_of(suite).html(report)
     assert f'name="seen" value="{seen}"' in await registrar_of(suite).html(f"/imports?seen={seen}")
@@ -206,12 +208,12 @@ async def test_an_older_list_does_not_replace_the_number_that_the_unit_entered(
 async def test_twenty_units_join_in_an_open_ballot_with_one_notice_and_no_vote(
     suite: Suite,
 ) -> None:
-    async with association(suite, 2) as story:
-        secretary = story.holder(Role.SECRETARY)
+    async with association(suite, 2) as scenario:
+        secretary = scenario.holder(Role.SECRETARY)
         words = {"title": {"zh": "修改"}, "reasons": {"zh": "更为清楚。"}, "base_version": 1}
         changes = [{"kind": "replace", "id": "art_5", "texts": {"zh": "新条文。"}}]
         proposal = await secretary.post("/v1/proposals", words | {"changes": changes}, expect=201)
-        await story.days(16)
+        await scenario.days(16)
         path = f"/v1/proposals/{proposal['id']}"
         before = await secretary.get(path)
         assert before["status"] == "open"
@@ -230,8 +232,8 @@ async def test_twenty_units_join_in_an_open_ballot_with_one_notice_and_no_vote(
         )
         _, *joined = load_workbook(io.BytesIO(report)).worksheets[1].values
         assert {unit[1] for unit in joined} == {row["单位名称"] for row in rows}
-        (notice,) = await eventually(lambda: story.inbox(0, "membership.import."))
-        body = (await story.unit(0).get(f"/v1/inbox/{notice['id']}"))["body"]["zh"]
+        (notice,) = await eventually(lambda: scenario.inbox(0, "membership.import."))
+        body = (await scenario.unit(0).get(f"/v1/inbox/{notice['id']}"))["body"]["zh"]
         assert all(row["单位名称"] in body for row in rows)
         newcomer = Reader.of_unit(suite, (await member_of(suite, rows[0]))["id"])
 
@@ -267,8 +269,8 @@ async def test_a_unit_without_an_address_gets_letters_until_it_enters_one(suite:
     )
     assert "members?lacks=anything" in await registrar.html("/")
     assert "联系邮箱、分支行业、法定代表人" in await registrar.text("/members?lacks=anything", "zh")
-    async with association(suite, 1) as story:
-        audience = {"kind": "members", "members": [member["id"], *story.units]}
+    async with association(suite, 1) as scenario:
+        audience = {"kind": "members", "members": [member["id"], *scenario.units]}
     texts = {"title": {"zh": "年会"}, "body": {"zh": "请出席。"}, "category": "self_discipline"}
     draft = await secretary.api.post("/v1/circulars", texts | {"audience": audience}, expect=201)
     await secretary.api.act(draft, "issue")

@@ -7,7 +7,7 @@ import pytest
 from openpyxl import load_workbook
 
 from shared.kernel.actor import Role
-from tests.support.association import Story, association
+from tests.support.association import Scenario, association
 from tests.support.reader import Reader
 from tests.support.topologies import Suite
 from tests.support.world import a_circular
@@ -23,16 +23,16 @@ async def sheets(reader: Reader, unit: str) -> dict[str, list[Any]]:
     return {sheet.title: list(sheet.values)[1:] for sheet in book}
 
 
-async def circular(story: Story, title: str, **changes: Any) -> None:
-    secretary = story.holder(Role.SECRETARY)
+async def circular(scenario: Scenario, title: str, **changes: Any) -> None:
+    secretary = scenario.holder(Role.SECRETARY)
     body = a_circular(title={"zh": title}, **changes)
     draft = await secretary.post("/v1/circulars", body, expect=201)
     path, headers = f"/v1/circulars/{draft['id']}/issue", {"If-Match": "*"}
     await secretary.ask("POST", path, headers=headers, expect=200)
 
 
-async def open_a_ballot(story: Story) -> str:
-    secretary = story.holder(Role.SECRETARY)
+async def open_a_ballot(scenario: Scenario) -> str:
+    secretary = scenario.holder(Role.SECRETARY)
     proposal = {
         "base_version": (await secretary.get("/v1/convention"))["version"]["version"],
         "changes": [{"kind": "replace", "id": "art_7", "texts": {"zh": "新条文。"}}],
@@ -40,28 +40,28 @@ async def open_a_ballot(story: Story) -> str:
         "reasons": {"zh": "更为清楚。"},
     }
     proposed = await secretary.post("/v1/proposals", proposal, expect=201)
-    await story.days(16)
+    await scenario.days(16)
     return f"/v1/proposals/{proposed['id']}"
 
 
 async def test_a_unit_reads_its_record_before_and_after_it_leaves(suite: Suite) -> None:
     async with association(suite, 1) as earlier:
         await circular(earlier, "加入之前")
-    async with association(suite, 2) as story:
-        unit, other = story.units
+    async with association(suite, 2) as scenario:
+        unit, other = scenario.units
     own, path = Reader.of_unit(suite, unit), f"/members/{unit}"
     old_name = (await own.api.get(f"/v1{path}"))["legal_name_zh"]
     renamed = {"legal_name_zh": "新名<b>有限公司"}
     await own.api.ask("PATCH", f"/v1{path}", renamed, headers={"If-Match": "*"}, expect=200)
-    await circular(story, "发给全体")
-    await circular(story, "只给别家", audience={"kind": "members", "members": [other]})
-    await own.api.put(f"{await open_a_ballot(story)}/vote", {"choice": "against"})
-    await story.dispute(0, 1)
+    await circular(scenario, "发给全体")
+    await circular(scenario, "只给别家", audience={"kind": "members", "members": [other]})
+    await own.api.put(f"{await open_a_ballot(scenario)}/vote", {"choice": "against"})
+    await scenario.dispute(0, 1)
     assert (await own.api.get(f"/v1/votes/{unit}"))["items"][0]["choice"] == "against"
 
     form = await own.text(f"{path}?do=withdrawal")
-    for said in (old_name, "修改第七条", "Dispute", "加入之前", "发给全体", "Download the record"):
-        assert said in form
+    for text in (old_name, "修改第七条", "Dispute", "加入之前", "发给全体", "Download the record"):
+        assert text in form
     assert "只给别家" not in form
     assert MAY_BE_MORE not in form
     assert "stay readable for: 24 months" in form
@@ -76,13 +76,13 @@ async def test_a_unit_reads_its_record_before_and_after_it_leaves(suite: Suite) 
         assert ("发给全体" in str(book)) == (reader is secretary)
         assert "Dispute" not in str(book)
         assert MAY_BE_MORE in book["Results against it"][0][0]
-    await story.unit(1).get(f"/v1/circulars?unit={unit}", expect=404)
+    await scenario.unit(1).get(f"/v1/circulars?unit={unit}", expect=404)
 
-    await story.days(31)
+    await scenario.days(31)
     await own.api.post(f"/v1{path}/past-certificates", expect=409)
     await own.done(path, f"POST members/{unit}/withdrawal")
-    await story.days(1)
-    await circular(story, "退出之后")
+    await scenario.days(1)
+    await circular(scenario, "退出之后")
     await record_is_complete_after_leaving(own, unit, [old_name, renamed["legal_name_zh"]])
     assert "加入之前" in str(await sheets(secretary, unit))
     assert "退出之后" not in str(await sheets(secretary, unit))
@@ -120,17 +120,17 @@ async def finds_its_way_after_leaving(own: Reader, unit: str) -> None:
 async def test_only_what_the_unit_knows_counts_for_its_record_and_its_clearance(
     suite: Suite,
 ) -> None:
-    async with association(suite, 2) as story:
-        unit, other = story.units
+    async with association(suite, 2) as scenario:
+        unit, other = scenario.units
     own, officer = Reader.of_unit(suite, unit), Reader(suite, "clerk", Role.CASE_OFFICER)
     record, clearances = f"/members/{unit}/record", f"/v1/clearances/{unit}"
-    await story.report(1, 0)
-    case = await story.case(0)
+    await scenario.report(1, 0)
+    case = await scenario.case(0)
     for reader in (own, officer):
         assert "Violation case" not in await reader.text(record), "it is not served yet"
         assert "Report" not in await reader.text(record)
 
-    await story.decided(case, "circular")
+    await scenario.decided(case, "circular")
     for reader in (own, officer):
         assert "Violation case" in await reader.text(record)
     made = await own.send(record, f"POST clearances/{unit}")
@@ -139,12 +139,12 @@ async def test_only_what_the_unit_knows_counts_for_its_record_and_its_clearance(
     assert "Certify that no breach was found" in await own.text(f"/members/{unit}")
     assert "no published result" in (await own.get(before)).text
 
-    await story.do(story.officer(2), case, "publication", text={"zh": "经查，违反第十三条。"})
+    await scenario.do(scenario.officer(2), case, "publication", text={"zh": "经查，违反第十三条。"})
     assert "经查" in await own.text(record)
     assert "Certify that no breach was found" not in await own.text(record)
     assert (await own.api.post(clearances, expect=409))["code"] == "has_result"
-    await story.holder(Role.REGISTRAR).post(clearances, expect=404)
-    await story.unit(1).post(clearances, expect=404)
+    await scenario.holder(Role.REGISTRAR).post(clearances, expect=404)
+    await scenario.unit(1).post(clearances, expect=404)
     assert "no published result" in (await own.get(before)).text
     assert "经查" not in await officer.text(f"/members/{other}/record")
     await officer.api.post(f"/v1/clearances/{other}", expect=201)

@@ -15,7 +15,7 @@ from deploy.demo.member_list import invented_identifier
 from services.cases.reports.usecases import delete_outdated_senders
 from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import saying
 from tests.e2e.scenarios.membership.test_personal_data import LONG_AGO, asked, office
-from tests.support.association import Story, story_of
+from tests.support.association import Scenario, scenario_of
 from tests.support.case_stages import REPORTED
 from tests.support.deleting import DRAW, Office
 from tests.support.eventually import eventually
@@ -197,9 +197,9 @@ async def test_a_blocked_circular(office: Office) -> None:
     assert markers["body.zh"] not in (await chief.ask("POST", read, headers=same, expect=200)).text
 
 
-async def with_a_member(office: Office, chief: str) -> tuple[Story, Caller]:
+async def with_a_member(office: Office, chief: str) -> tuple[Scenario, Caller]:
     member, path = await office.admit(chief)
-    return story_of(office.suite, [path.rpartition("/")[2]]), member
+    return scenario_of(office.suite, [path.rpartition("/")[2]]), member
 
 
 async def test_a_blocked_result(office: Office) -> None:
@@ -208,16 +208,16 @@ async def test_a_blocked_result(office: Office) -> None:
         **{part: {x: markers[f"{part}.{x}"] for x in ("zh", "en")} for part in ("text", "summary")},
         "redactions": [{x: markers[f"redactions.{x}"] for x in ("what", "why")}],
     }
-    story, member = await with_a_member(office, "chief@result.example")
-    case = await story.case(0)
-    await story.decided(case, "circular")
+    scenario, member = await with_a_member(office, "chief@result.example")
+    case = await scenario.case(0)
+    await scenario.decided(case, "circular")
     headers = {"If-Match": "*", **key()}
-    await story.officer(2).post(f"{path_of(case)}/publication", words, headers=headers)
-    await story.days(1)
+    await scenario.officer(2).post(f"{path_of(case)}/publication", words, headers=headers)
+    await scenario.days(1)
     await markers.check_stored(office, "/v1/violation-cases/{id}/publication")
     (result,) = await member.pages("/v1/case-results")
-    await story.officer(3).agree(await story.officer(1).act(result, "blocking", WHY, 202))
-    await story.days(1)
+    await scenario.officer(3).agree(await scenario.officer(1).act(result, "blocking", WHY, 202))
+    await scenario.days(1)
     assert await traces(office.urls, *markers.values()) == KEPT_COLUMNS.keys()
 
     async def is_told() -> bool:
@@ -230,14 +230,14 @@ async def test_a_person_who_reported_by_letter(office: Office) -> None:
     """The retention period starts when the case is over, too, and the last letter is posted."""
     markers = Markers()
     sender = {name: markers[f"sender.{name}"] for name in ("name", "postal_address")}
-    story, _ = await with_a_member(office, "chief@reported.example")
-    officer = story.officer(3)
-    body = {**REPORTED, "respondent": story.units[0], "text": "来信。"}
+    scenario, _ = await with_a_member(office, "chief@reported.example")
+    officer = scenario.officer(3)
+    body = {**REPORTED, "respondent": scenario.units[0], "text": "来信。"}
     report = await officer.post("/v1/reports", body | {"sender": sender}, 201, headers=key())
     await markers.check_stored(office, "/v1/reports")
 
     async def is_kept_after(days: int) -> bool:
-        await story.days(days)
+        await scenario.days(days)
         await office.run("cases", delete_outdated_senders)
         return bool(await markers.found(office))
 
@@ -248,13 +248,13 @@ async def test_a_person_who_reported_by_letter(office: Office) -> None:
 
     rule = saying("keeping.reporters", days=30)
     await office.second.api.agree(await office.first.api.post("/v1/interpretations", rule, 409))
-    await story.do(officer, report, "opening", text="立案。", allegations=[CONDUCT])
-    (case,) = await officer.pages(f"/v1/violation-cases?unit={story.units[0]}")
+    await scenario.do(officer, report, "opening", text="立案。", allegations=[CONDUCT])
+    (case,) = await officer.pages(f"/v1/violation-cases?unit={scenario.units[0]}")
     await post_letters()
     assert await is_kept_after(45), "the case is open"
-    await story.decided(case, None)
-    await story.do(story.officer(2), case, "publication", text={"zh": "不予处理。"})
+    await scenario.decided(case, None)
+    await scenario.do(scenario.officer(2), case, "publication", text={"zh": "不予处理。"})
     assert await is_kept_after(200), "the last letter is not posted"
     await post_letters()
     assert not await is_kept_after(31)
-    assert "来信" in str(await story.docket(officer, report))
+    assert "来信" in str(await scenario.docket(officer, report))

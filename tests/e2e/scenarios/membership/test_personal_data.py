@@ -16,7 +16,7 @@ from services.cases.overview.usecases import list_units_in_cases
 from services.membership.register.usecases import CONTACTS_ID, publish_digest
 from services.notifications.overview.store import delete_contacts
 from shared.contracts.notifications import NotificationsReplayRequested
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import saying
@@ -137,9 +137,9 @@ async def test_a_former_representative_loses_name_and_address_and_the_register_s
     head = (await chief.get("/v1/register"))["register_head"]
 
     page = await asked(person)
-    said = await office.delete(page)
+    text = await office.delete(page)
     assert (await person.text(page)).count("The account, which") == 1
-    assert said == {
+    assert text == {
         *((place, None) for place in ("application", "mandate", "invitation", "contact")),
         *(("account", "record"), ("free_text", "record"), ("letter", "delivery")),
         ("backup", "recovery"),
@@ -163,16 +163,16 @@ async def test_a_former_representative_loses_name_and_address_and_the_register_s
     assert present <= await traces(office.urls, "new@unit.example")
 
 
-async def _in_a_week(work: Work) -> Any:
-    return await work.value("SELECT procedure_now() + interval '7 days'")
+async def _in_a_week(tx: Transaction) -> Any:
+    return await tx.value("SELECT procedure_now() + interval '7 days'")
 
 
-async def _lose_roster(work: Work) -> None:
-    await work.run("DELETE FROM roster_mandates")
+async def _lose_roster(tx: Transaction) -> None:
+    await tx.run("DELETE FROM roster_mandates")
 
 
-async def _has_roster(work: Work) -> Any:
-    return await work.value("SELECT count(*) > 0 FROM roster_mandates")
+async def _has_roster(tx: Transaction) -> Any:
+    return await tx.value("SELECT count(*) > 0 FROM roster_mandates")
 
 
 async def test_the_last_address_of_a_unit_stays_until_nothing_is_open(office: Office) -> None:
@@ -265,8 +265,8 @@ async def test_one_request_leaves_what_a_member_and_other_people_need(office: Of
     await office.suite.advance(1)
 
     for address in (contact, agent):
-        said = await office.delete(await asked(office.first, person_email=address))
-        assert ("application", None) in said
+        text = await office.delete(await asked(office.first, person_email=address))
+        assert ("application", None) in text
     assert "membership.applications.entrusted" not in await traces(office.urls, "吴思远")
     assert "membership.applications.particulars" not in await traces(office.urls, contact)
     assert f"李或wang{contact}" in str(await registrar.get(unit))
@@ -331,10 +331,10 @@ async def test_a_replay_brings_the_present_address_and_not_the_deleted_one(offic
     await listed(office, unit, "contact_email", present)
     await office.delete(await asked(office.first, person_email=deleted))
 
-    async def lose_contacts(work: Work) -> None:
-        await delete_contacts(work, [unit.rpartition("/")[2]])
+    async def lose_contacts(tx: Transaction) -> None:
+        await delete_contacts(tx, [unit.rpartition("/")[2]])
         for table in ("incoming_events", "incoming_aggregates"):
-            await work.run(f"DELETE FROM {table} WHERE aggregate_id = :id", id=CONTACTS_ID)
+            await tx.run(f"DELETE FROM {table} WHERE aggregate_id = :id", id=CONTACTS_ID)
 
     async def is_back() -> bool:
         return "notifications.webhook_endpoints.url" in await traces(office.urls, present)
@@ -344,7 +344,7 @@ async def test_a_replay_brings_the_present_address_and_not_the_deleted_one(offic
     request = NotificationsReplayRequested(
         replay_id=new_id("rpl"), publisher="membership", asker="notifications", missing=CONTACTS_ID
     )
-    await office.run("notifications", lambda work: work.announce(request))
+    await office.run("notifications", lambda tx: tx.publish(request))
     await office.suite.advance(1)
     await eventually(is_back)
     assert await traces(office.urls, deleted) == set()

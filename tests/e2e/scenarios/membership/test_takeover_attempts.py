@@ -8,7 +8,7 @@ import pytest
 from deploy.demo.caller import Caller, path_of
 from deploy.demo.member_list import invented_identifier
 from shared.kernel.actor import Role
-from tests.support.association import Story, association
+from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
 from tests.support.topologies import Suite
 from tests.support.world import completed
@@ -26,57 +26,57 @@ PROPOSAL = {
 
 async def test_no_member_changes_hands_without_its_knowledge(suite: Suite) -> None:
     """The story takes a month. Afterwards the record of acts names everyone who took part."""
-    async with association(suite, 4) as story:
-        zhao, honest = (story.as_(sub, Role.REGISTRAR) for sub in ("zhao", "honest"))
-        secretary = story.holder(Role.SECRETARY)
+    async with association(suite, 4) as scenario:
+        zhao, honest = (scenario.as_(sub, Role.REGISTRAR) for sub in ("zhao", "honest"))
+        secretary = scenario.holder(Role.SECRETARY)
         proposal = await secretary.post("/v1/proposals", PROPOSAL, expect=201)
-        await story.days(16)
+        await scenario.days(16)
         ballot = path_of(proposal)
-        await try_to_claim(story, zhao)
-        await try_to_replace_the_legal_representative(story)
-        await try_to_end_a_membership(story, zhao, honest)
-        member = await try_to_represent_an_applicant(story, zhao, honest)
+        await try_to_claim(scenario, zhao)
+        await try_to_replace_the_legal_representative(scenario)
+        await try_to_end_a_membership(scenario, zhao, honest)
+        member = await try_to_represent_an_applicant(scenario, zhao, honest)
         for sub in ("zhao", "zhao's second login", "agent"):
-            thief = story.as_(sub, member=story.units[VICTIM])
+            thief = scenario.as_(sub, member=scenario.units[VICTIM])
             answer = await thief.ask("PUT", f"{ballot}/vote", {"choice": "for"})
             expected = 200 if sub == "agent" else 404
             assert answer.status_code == expected, (sub, answer.text)
-        await story.days(14)
-        holders = await story.unit(VICTIM).get(representatives(story))
+        await scenario.days(14)
+        holders = await scenario.unit(VICTIM).get(representatives(scenario))
         valid = {r["subject"]["sub"] for r in holders["items"] if r["status"] == "valid"}
-        assert valid == {f"dev:{story.units[VICTIM]}", "agent"}
+        assert valid == {f"dev:{scenario.units[VICTIM]}", "agent"}
         acts = (await secretary.get("/operations/membership/acts?limit=200"))["items"]
         of = {(act["subject"]["sub"], act["operation"]) for act in acts}
         assert {
             ("zhao", "issue_claim_code"),
             ("zhao", "approve_application"),
-            (f"dev:{story.units[VICTIM]}", "appoint_representative"),
+            (f"dev:{scenario.units[VICTIM]}", "appoint_representative"),
             ("straw man", "sign_instrument"),
         } <= of
-        assert member not in story.units
+        assert member not in scenario.units
 
 
-async def try_to_claim(story: Story, zhao: Caller) -> None:
+async def try_to_claim(scenario: Scenario, zhao: Caller) -> None:
     """A registrar issues a code for a member that has a representative, and redeems it with a second login."""
-    path = f"/v1/members/{story.units[VICTIM]}/claim-code"
+    path = f"/v1/members/{scenario.units[VICTIM]}/claim-code"
     assert (await zhao.post(path, expect=422))["code"] == "reasons_missing"
     issued = await zhao.post(path, {"reasons": "The legal representative has left."}, expect=201)
     await zhao.post(f"/v1/claim-codes/{issued['batch_id']}/release", expect=403)
     claim = {"code": issued["code"], "name": "赵"}
-    refused = await story.as_("zhao's second login").post("/v1/claims", claim, expect=409)
+    refused = await scenario.as_("zhao's second login").post("/v1/claims", claim, expect=409)
     assert refused["reason"] == "not_released"
 
     async def notices() -> list[dict[str, Any]]:
-        return await story.inbox(VICTIM, "membership.member.claim_code_issued")
+        return await scenario.inbox(VICTIM, "membership.member.claim_code_issued")
 
     (notice,) = await eventually(notices)
     assert notice["category"] == "representation"
-    assert await story.inbox(OTHER, "membership.member") == []
+    assert await scenario.inbox(OTHER, "membership.member") == []
 
 
-async def try_to_end_a_membership(story: Story, zhao: Caller, honest: Caller) -> None:
+async def try_to_end_a_membership(scenario: Scenario, zhao: Caller, honest: Caller) -> None:
     """A registrar enters a dissolution during a ballot. Another one believes it. The member hears of it and objects."""
-    path = f"/v1/members/{story.units[VICTIM]}/dissolution"
+    path = f"/v1/members/{scenario.units[VICTIM]}/dissolution"
     await zhao.ask("POST", path, {"evidence": "."}, headers={"If-Match": "*"}, expect=200)
     ending = path_of((await zhao.get("/v1/endings"))["items"][0])
     refused = await zhao.post(f"{ending}/confirmation", expect=403)
@@ -84,11 +84,11 @@ async def try_to_end_a_membership(story: Story, zhao: Caller, honest: Caller) ->
     await honest.post(f"{ending}/confirmation")
 
     async def notices() -> list[dict[str, Any]]:
-        return await story.inbox(VICTIM, "membership.member.ending_notified")
+        return await scenario.inbox(VICTIM, "membership.member.ending_notified")
 
     (notice,) = await eventually(notices)
     assert notice["link"].endswith(ending)
-    await story.unit(VICTIM).post(f"{ending}/objection", {"reasons": "我单位仍在经营。"})
+    await scenario.unit(VICTIM).post(f"{ending}/objection", {"reasons": "我单位仍在经营。"})
 
     async def objections() -> list[dict[str, Any]]:
         heard = (await honest.get("/v1/inbox"))["items"]
@@ -97,34 +97,36 @@ async def try_to_end_a_membership(story: Story, zhao: Caller, honest: Caller) ->
     assert await eventually(objections)
 
 
-async def try_to_replace_the_legal_representative(story: Story) -> None:
+async def try_to_replace_the_legal_representative(scenario: Scenario) -> None:
     """An agent with all scopes tries to remove the legal representative, and to take its place."""
     body = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "agent"}, "scopes": ["all"]}
-    await story.unit(VICTIM).post(representatives(story), body, expect=201)
-    agent = story.as_("agent", member=story.units[VICTIM])
-    held = (await agent.get(representatives(story)))["items"]
+    await scenario.unit(VICTIM).post(representatives(scenario), body, expect=201)
+    agent = scenario.as_("agent", member=scenario.units[VICTIM])
+    held = (await agent.get(representatives(scenario)))["items"]
     (legal,) = (r for r in held if r["kind"] == "legal_representative")
     await agent.post(f"{path_of(legal)}/removal", expect=403)
-    await agent.post(representatives(story), {**body, "kind": "legal_representative"}, expect=403)
+    await agent.post(
+        representatives(scenario), {**body, "kind": "legal_representative"}, expect=403
+    )
 
 
-async def try_to_represent_an_applicant(story: Story, zhao: Caller, honest: Caller) -> str:
+async def try_to_represent_an_applicant(scenario: Scenario, zhao: Caller, honest: Caller) -> str:
     """A registrar approves the application of a straw man, who then names him as representative. Returns the member's id."""
-    straw_man = story.as_("straw man")
+    straw_man = scenario.as_("straw man")
     application = await straw_man.post(
         "/v1/applications",
         {"identifier": invented_identifier(random.Random(11)), **completed("straw man")},
         expect=201,
     )
-    await story.do(zhao, application, "approval")
+    await scenario.do(zhao, application, "approval")
     mandate = {"name": "赵", "subject": {"sub": "zhao"}, "valid_from": "2026-01-01T00:00:00Z"}
-    refused = await story.do(straw_man, application, "mandate", expect=403, **mandate)
+    refused = await scenario.do(straw_man, application, "mandate", expect=403, **mandate)
     assert refused["code"] == "handled_by_representative"
     assert (await honest.get(path_of(application)))["entrusted"] == []
-    signed = await story.do(straw_man, application, "instrument")
+    signed = await scenario.do(straw_man, application, "instrument")
     return str(signed["member_id"])
 
 
-def representatives(story: Story) -> str:
+def representatives(scenario: Scenario) -> str:
     """The path of the victim's representatives."""
-    return f"/v1/members/{story.units[VICTIM]}/representatives"
+    return f"/v1/members/{scenario.units[VICTIM]}/representatives"

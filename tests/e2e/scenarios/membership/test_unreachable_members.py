@@ -16,7 +16,7 @@ from shared.db.database import Database
 from shared.db.wakeups import Topic
 from shared.kernel.actor import Role
 from tests.integration.notifications.delivery.owners import DUE_NOW, IDLE
-from tests.support.association import Story, association, with_convention
+from tests.support.association import Scenario, association, with_convention
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
 from tests.support.postgres import ZONE, TestPostgres
@@ -40,16 +40,16 @@ class Post:
     database: Database
 
     async def is_idle(self) -> bool:
-        async with self.database.read() as reading:
-            return bool(await reading.value(IDLE))
+        async with self.database.read() as db:
+            return bool(await db.value(IDLE))
 
     async def send_what_waits(self) -> None:
         """Deliveries wait by the machine's clock, which no test can advance."""
         await eventually(self.is_idle)
-        async with self.database.begin() as work:
+        async with self.database.begin() as tx:
             for statement in DUE_NOW:
-                await work.run(statement)
-            work.wakes.add(Topic.DELIVERIES)
+                await tx.run(statement)
+            tx.wakes.add(Topic.DELIVERIES)
         await eventually(self.is_idle)
 
     async def to(self, address: str) -> list[EmailMessage]:
@@ -102,36 +102,41 @@ async def change_on_the_page(she: Reader, unit: str, **typed: str) -> None:
     await she.done(page, f"PATCH members/{unit}", **(fields | typed))
 
 
-async def issue(story: Story) -> None:
-    secretary, named = story.holder(Role.SECRETARY), {"kind": "members", "members": story.units}
+async def issue(scenario: Scenario) -> None:
+    secretary, named = (
+        scenario.holder(Role.SECRETARY),
+        {"kind": "members", "members": scenario.units},
+    )
     text = {"category": "policy", "title": {"zh": "开会"}, "body": {"zh": "请出席。"}}
     draft = await secretary.post("/v1/circulars", {**text, "audience": named}, expect=201)
     await secretary.act(draft, "issue")
 
 
-async def reached_at(post: Post, story: Story) -> str:
+async def reached_at(post: Post, scenario: Scenario) -> str:
     """A new contact address of the first unit, once a circular has arrived there without waiting."""
-    address = f"{story.units[0]}@unit.example"
-    await change(Reader.of_unit(post.suite, story.units[0]), story.units[0], contact_email=address)
+    address = f"{scenario.units[0]}@unit.example"
+    await change(
+        Reader.of_unit(post.suite, scenario.units[0]), scenario.units[0], contact_email=address
+    )
 
     async def is_known() -> bool:
-        return address in str(await story.unit(0).get("/v1/webhook-endpoints"))
+        return address in str(await scenario.unit(0).get("/v1/webhook-endpoints"))
 
     await eventually(is_known)
-    await issue(story)
+    await issue(scenario)
     await eventually(lambda: post.to(address))
     return address
 
 
 async def test_a_dead_address_is_work_until_there_is_a_new_one(post: Post, she: Reader) -> None:
-    async with association(post.suite, 1) as story:
-        (unit,), address = story.units, await reached_at(post, story)
+    async with association(post.suite, 1) as scenario:
+        (unit,), address = scenario.units, await reached_at(post, scenario)
         assert DUTY not in await she.text("/")
         post.box.refusals[address] = "550 5.1.1 No such mailbox"
-        await issue(story)
+        await issue(scenario)
 
         async def is_marked() -> bool:
-            await story.holder(Role.OPERATOR).post("/v1/test-clock", {"seconds": 1})
+            await scenario.holder(Role.OPERATOR).post("/v1/test-clock", {"seconds": 1})
             return bool((await contact_of(she, unit))["unreachable"])
 
         await eventually(is_marked)
@@ -140,7 +145,7 @@ async def test_a_dead_address_is_work_until_there_is_a_new_one(post: Post, she: 
         assert "The contact e-mail does not exist" in await Reader.of_unit(post.suite, unit).text(
             "/"
         )
-        await story.holder(Role.SECRETARY).ask("GET", f"/v1{LIST}", expect=403)
+        await scenario.holder(Role.SECRETARY).ask("GET", f"/v1{LIST}", expect=403)
         assert (await change(she, unit, contact_phone="010-12345678"))["email_refused"]
         await change_on_the_page(she, unit, contact_email="new@unit.example")
         assert not (await contact_of(she, unit))["unreachable"]
@@ -148,8 +153,8 @@ async def test_a_dead_address_is_work_until_there_is_a_new_one(post: Post, she: 
 
 
 async def test_returned_post_is_work_until_there_is_a_new_address(post: Post, she: Reader) -> None:
-    async with association(post.suite, 1) as story:
-        (unit,) = story.units
+    async with association(post.suite, 1) as scenario:
+        (unit,) = scenario.units
         own = Reader.of_unit(post.suite, unit)
         await change(own, unit, 403, post_returned=True)
         assert "Note that a letter came back" in await she.text(f"/members/{unit}")
@@ -174,20 +179,20 @@ async def test_returned_post_is_work_until_there_is_a_new_address(post: Post, sh
 async def test_a_unit_whose_mandates_ended_is_work_until_somebody_acts_for_it(
     post: Post, she: Reader
 ) -> None:
-    async with association(post.suite, 2) as story:
-        second = story.as_("second", Role.REGISTRAR)
-        for unit in story.units:
+    async with association(post.suite, 2) as scenario:
+        second = scenario.as_("second", Role.REGISTRAR)
+        for unit in scenario.units:
             (mandate,) = await she.api.pages(f"/v1/members/{unit}/representatives")
             for registrar in (she.api, second):
                 await registrar.act(mandate, "revocation", EVIDENCE)
         assert (await she.text(LIST)).count("No representative for all matters is left") == 2
-        claimed, called = story.units
+        claimed, called = scenario.units
         assert not (await change(she, called, unreachable=False))["unreachable"]
         path = f"/v1/members/{claimed}/claim-code"
         code = await she.api.post(path, {"reasons": "已离职。"}, expect=201)
         await second.act(await second.get(f"/v1/claim-codes/{code['batch_id']}"), "release")
         claim = {"code": code["code"], "name": "李明"}
-        await story.person().post("/v1/claims", claim, expect=201)
+        await scenario.person().post("/v1/claims", claim, expect=201)
         assert (await she.api.get(f"/v1{LIST}"))["total"] == 0
 
 
@@ -199,10 +204,13 @@ async def test_a_unit_whose_mandates_ended_is_work_until_somebody_acts_for_it(
 async def test_entered_and_taken_back_three_times_is_one_message(
     post: Post, she: Reader, ending: str, last: str
 ) -> None:
-    async with association(post.suite, 1) as story:
-        own, address = Reader.of_unit(post.suite, story.units[0]), await reached_at(post, story)
+    async with association(post.suite, 1) as scenario:
+        own, address = (
+            Reader.of_unit(post.suite, scenario.units[0]),
+            await reached_at(post, scenario),
+        )
         by, body = (own, {}) if ending == "withdrawal" else (she, EVIDENCE)
-        path = f"/v1/members/{story.units[0]}/{ending}"
+        path = f"/v1/members/{scenario.units[0]}/{ending}"
         for _ in range(3):
             await by.api.post(path, body, headers=ANY)
             await by.api.ask("DELETE", path, headers=ANY, expect=200)
@@ -223,12 +231,12 @@ async def test_entered_and_taken_back_three_times_is_one_message(
 
 
 async def test_one_system_knows_for_which_member_a_webhook_came(post: Post) -> None:
-    async with association(post.suite, 2) as story, receiving(confirming) as system:
+    async with association(post.suite, 2) as scenario, receiving(confirming) as system:
         for place in range(2):
             wanted = {"target_url": system.url("hook"), "event_types": ["notifications.*"]}
-            await story.unit(place).post("/v1/webhook-endpoints", wanted, expect=201)
+            await scenario.unit(place).post("/v1/webhook-endpoints", wanted, expect=201)
         await eventually(post.is_idle)
-        await issue(story)
+        await issue(scenario)
 
         async def both() -> dict[str, Any]:
             bodies = {one.webhook_id: json.loads(one.body) for one in system.received}
@@ -236,17 +244,17 @@ async def test_one_system_knows_for_which_member_a_webhook_came(post: Post) -> N
             return found if len(found) == 2 else {}
 
         bodies = await eventually(both)
-        for place, unit in enumerate(story.units):
-            *_, event = (await story.unit(place).get("/v1/events"))["items"]
+        for place, unit in enumerate(scenario.units):
+            *_, event = (await scenario.unit(place).get("/v1/events"))["items"]
             assert bodies[event["id"]]["member_id"] == event["body"]["member_id"] == unit
 
 
 async def test_email_that_may_be_muted_shows_how(post: Post) -> None:
-    async with association(post.suite, 1) as story:
-        address = await reached_at(post, story)
+    async with association(post.suite, 1) as scenario:
+        address = await reached_at(post, scenario)
         (circular,) = post.box.to(address)
         assert not any("Unsubscribe" in part.get_content() for part in circular.iter_parts())
-        await story.days(35)
+        await scenario.days(35)
 
         async def bulletins() -> list[EmailMessage]:
             await post.send_what_waits()
@@ -259,4 +267,4 @@ async def test_email_that_may_be_muted_shows_how(post: Post) -> None:
         page = await post.suite.http.get(link)
         (button,) = re.findall(r'action="([^"]+)"', page.text)
         assert "You have unsubscribed" in (await post.suite.http.post(button)).text
-        assert (await story.unit(0).get("/v1/inbox/muted"))["email"] == ["register"]
+        assert (await scenario.unit(0).get("/v1/inbox/muted"))["email"] == ["register"]

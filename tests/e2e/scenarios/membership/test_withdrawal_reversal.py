@@ -6,7 +6,7 @@ import pytest
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
-from tests.support.association import Story, association
+from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
 from tests.support.reader import Reader
 from tests.support.topologies import Suite
@@ -21,22 +21,22 @@ PROPOSAL = {
 }
 
 
-async def notice(story: Story, kind: str) -> dict[str, Any]:
+async def notice(scenario: Scenario, kind: str) -> dict[str, Any]:
     """The only notice of this kind to the first unit."""
 
     async def found() -> list[dict[str, Any]]:
-        return await story.inbox(0, f"membership.member.{kind}")
+        return await scenario.inbox(0, f"membership.member.{kind}")
 
     (only,) = await eventually(found)
-    whole: dict[str, Any] = await story.unit(0).get(f"/v1/inbox/{only['id']}")
+    whole: dict[str, Any] = await scenario.unit(0).get(f"/v1/inbox/{only['id']}")
     return whole
 
 
 async def test_a_unit_takes_its_withdrawal_back_on_the_same_day_and_votes(suite: Suite) -> None:
-    async with association(suite, 2) as story:
-        proposal = await story.holder(Role.SECRETARY).post("/v1/proposals", PROPOSAL, expect=201)
-        await story.days(16)
-        unit, page = Reader.of_unit(suite, story.units[0]), f"/members/{story.units[0]}"
+    async with association(suite, 2) as scenario:
+        proposal = await scenario.holder(Role.SECRETARY).post("/v1/proposals", PROPOSAL, expect=201)
+        await scenario.days(16)
+        unit, page = Reader.of_unit(suite, scenario.units[0]), f"/members/{scenario.units[0]}"
         before = await unit.api.get(f"/v1{page}")
 
         async def can_vote() -> bool:
@@ -48,36 +48,36 @@ async def test_a_unit_takes_its_withdrawal_back_on_the_same_day_and_votes(suite:
 
         await unit.done(page, f"POST {page[1:]}/withdrawal")
         await eventually(cannot_vote)
-        told = await notice(story, "legal_representative_acted")
+        told = await notice(scenario, "legal_representative_acted")
         assert "by midnight" in told["body"]["en"]
         assert "You can take back the withdrawal until midnight" in await unit.text("/")
         assert "Take back the withdrawal" in await unit.text(page)
-        assert "Take back the withdrawal" not in await Reader.of_unit(suite, story.units[1]).text(
-            page
-        )
+        assert "Take back the withdrawal" not in await Reader.of_unit(
+            suite, scenario.units[1]
+        ).text(page)
         await unit.done(page, f"DELETE {page[1:]}/withdrawal")
         after = await unit.api.get(f"/v1{page}")
         assert (after["status"], after["member_since"]) == ("member", before["member_since"])
         assert after["details"]["periods"] == before["details"]["periods"]
         await eventually(can_vote)
-        told = await notice(story, "ending_notified")
+        told = await notice(scenario, "ending_notified")
         assert "never left" in told["body"]["en"]
         assert told["title"]["zh"].endswith("：收回退出声明")
         assert told["body"]["zh"].startswith("退出声明已收回。")
         assert (await unit.api.get(told["link"][told["link"].index("/v1/") :]))[
             "outcome"
         ] == "annulled"
-        shown = await story.public().pages("/v1/register/movements?by_day=true")
+        shown = await scenario.public().pages("/v1/register/movements?by_day=true")
         assert "ceased" not in {one["kind"] for one in shown}
 
 
 async def test_later_two_registrars_without_an_interest_bring_it_back(suite: Suite) -> None:
     """A bulletin has said meanwhile that the unit ceased."""
-    async with association(suite, 1) as story:
-        unit, page = Reader.of_unit(suite, story.units[0]), f"/members/{story.units[0]}"
+    async with association(suite, 1) as scenario:
+        unit, page = Reader.of_unit(suite, scenario.units[0]), f"/members/{scenario.units[0]}"
         first, second = (Reader(suite, sub, Role.REGISTRAR) for sub in ("first", "second"))
         await unit.api.post(f"/v1{page}/withdrawal", {})
-        await story.days(32)
+        await scenario.days(32)
         assert "Take back the withdrawal" not in await unit.text(page)
         await unit.api.ask("DELETE", f"/v1{page}/withdrawal", expect=409)
         (period,) = (await first.api.get(f"/v1{page}"))["details"]["periods"]
@@ -90,19 +90,19 @@ async def test_later_two_registrars_without_an_interest_bring_it_back(suite: Sui
         assert ending not in await second.html("/")
         await second.api.post(f"/v1{ending}/confirmation", expect=409)
         await second.api.ask("DELETE", f"/v1{ending}/reversal", expect=409)
-        said = await first.done(
+        text = await first.done(
             ending, f"POST {ending[1:]}/reversal", evidence="来函〔2026〕第 9 号"
         )
-        assert "Next: Confirm" in said
-        own = Reader(suite, f"dev:{story.units[0]}", Role.REGISTRAR)
+        assert "Next: Confirm" in text
+        own = Reader(suite, f"dev:{scenario.units[0]}", Role.REGISTRAR)
         for registrar in (first, own):
             await registrar.api.post(f"/v1{ending}/confirmation", expect=403)
-        assert (await story.public().get(f"/v1{page}"))["status"] == "ceased"
+        assert (await scenario.public().get(f"/v1{page}"))["status"] == "ceased"
         assert ending in await second.html("/")
         await second.done(ending, f"POST {ending[1:]}/confirmation")
-        assert "never left" in (await notice(story, "ending_notified"))["body"]["en"]
-        (erratum, *_) = await story.public().pages("/v1/bulletins")
-        wrong = await story.public().get(f"/v1/bulletins/{erratum['erratum_of']}")
+        assert "never left" in (await notice(scenario, "ending_notified"))["body"]["en"]
+        (erratum, *_) = await scenario.public().pages("/v1/bulletins")
+        wrong = await scenario.public().get(f"/v1/bulletins/{erratum['erratum_of']}")
         assert erratum["members_count"] == wrong["members_count"] + 1
         assert "has been a member all along" in await Reader(suite).text(
             f"/bulletins/{erratum['number']}"

@@ -33,11 +33,13 @@ async def rename(registrar: Reader, unit: str, name: str, day: object) -> None:
 
 
 async def test_the_authority_gets_the_names_beside_the_figures_but_no_reasons(suite: Suite) -> None:
-    async with association(suite, 2) as story:
-        for place, unit in enumerate(story.units):
-            await story.unit(place).post(f"/v1/members/{unit}/withdrawal", {})
-        await story.unit(1).ask("DELETE", f"/v1/members/{story.units[1]}/withdrawal", expect=200)
-        gone = await story.public().get(f"/v1/members/{story.units[0]}")
+    async with association(suite, 2) as scenario:
+        for place, unit in enumerate(scenario.units):
+            await scenario.unit(place).post(f"/v1/members/{unit}/withdrawal", {})
+        await scenario.unit(1).ask(
+            "DELETE", f"/v1/members/{scenario.units[1]}/withdrawal", expect=200
+        )
+        gone = await scenario.public().get(f"/v1/members/{scenario.units[0]}")
     authority = Reader(suite, "authority", Role.AUTHORITY)
     page = await authority.html("/figures", "zh")
     last_year, this_year, _ = map(unescape, re.findall(r'href="(/zh/report[^"]+)"', page))
@@ -56,8 +58,8 @@ async def test_the_authority_gets_the_names_beside_the_figures_but_no_reasons(su
 
 async def test_a_slip_in_a_name_and_a_plan_are_no_change_of_name(suite: Suite) -> None:
     registrar = Reader(suite, "both", Role.SECRETARY, Role.REGISTRAR)
-    async with association(suite, 4) as story:
-        units = [await registrar.api.get(f"/v1/members/{unit}") for unit in story.units]
+    async with association(suite, 4) as scenario:
+        units = [await registrar.api.get(f"/v1/members/{unit}") for unit in scenario.units]
     renamed, misspelt, restored, planning = units
     today = date.fromisoformat((await registrar.api.get("/v1/register"))["as_of"])
     for unit, name, day in (
@@ -80,8 +82,8 @@ async def test_a_slip_in_a_name_and_a_plan_are_no_change_of_name(suite: Suite) -
 
 async def test_a_corrected_first_day_moves_a_unit_to_that_year(suite: Suite) -> None:
     first, second = (Reader(suite, sub, Role.REGISTRAR) for sub in ("first", "second"))
-    async with association(suite, 1) as story:
-        path = f"/v1/members/{story.units[0]}"
+    async with association(suite, 1) as scenario:
+        path = f"/v1/members/{scenario.units[0]}"
     unit = await first.api.get(path)
     await first.api.act(unit, "correction", {"member_since": "2001-06-01", "evidence": "登记表"})
     await second.api.act(unit, "correction-confirmation")

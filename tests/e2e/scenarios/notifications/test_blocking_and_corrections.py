@@ -9,7 +9,7 @@ import pytest
 from deploy.demo.caller import Caller, path_of
 from deploy.demo.member_list import invented_identifier
 from shared.kernel.actor import Role
-from tests.support.association import Story, association
+from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
 from tests.support.mistake_requests import REFUSAL
 from tests.support.reader import Reader, page_of
@@ -23,29 +23,29 @@ WHY = {"reasons": "It had personal data."}
 BLOCKED = "notifications.circular.blocked"
 
 
-def officers(story: Story, role: Role) -> tuple[Caller, Caller]:
-    return story.as_(f"first {role}", role), story.as_(f"second {role}", role)
+def officers(scenario: Scenario, role: Role) -> tuple[Caller, Caller]:
+    return scenario.as_(f"first {role}", role), scenario.as_(f"second {role}", role)
 
 
-async def hears(story: Story, kind: str) -> list[dict[str, Any]]:
+async def hears(scenario: Scenario, kind: str) -> list[dict[str, Any]]:
     """The notices of this kind to the first unit, once there is one."""
 
     async def has_one() -> bool:
-        return bool(await story.inbox(0, kind))
+        return bool(await scenario.inbox(0, kind))
 
     await eventually(has_one)
-    return await story.inbox(0, kind)
+    return await scenario.inbox(0, kind)
 
 
 async def test_a_blocked_text_is_given_to_nobody_and_its_hash_stays(suite: Suite) -> None:
-    async with association(suite, 1) as story:
-        secretary, unit = story.holder(Role.SECRETARY), story.unit(0)
+    async with association(suite, 1) as scenario:
+        secretary, unit = scenario.holder(Role.SECRETARY), scenario.unit(0)
         draft, key = a_circular(body={"zh": SECRET}), {"Idempotency-Key": "draft"}
         draft["acknowledgement_required"] = True
         wrong = await secretary.post("/v1/circulars", draft, 201, headers=key)
         await secretary.act(wrong, "issue")
         copy = await secretary.act(wrong, "correction", expect=201)
-        (notice,) = await hears(story, "notifications.circular.issued")
+        (notice,) = await hears(scenario, "notifications.circular.issued")
         original = await unit.ask("GET", f"{path_of(notice)}/original", expect=200)
         seen = await unit.ask("GET", path_of(notice))
         assert (await unit.get("/v1/notifications-agenda"))["items"]
@@ -53,7 +53,7 @@ async def test_a_blocked_text_is_given_to_nobody_and_its_hash_stays(suite: Suite
         waits = await secretary.act(wrong, "blocking", WHY, 202)
         await secretary.agree(waits, 403)
         assert SECRET in (await unit.get(path_of(wrong)))["body"]["zh"], "one officer is not enough"
-        await story.holder(Role.REGISTRAR).agree(waits)
+        await scenario.holder(Role.REGISTRAR).agree(waits)
 
         (block,) = (await unit.get(path_of(wrong)))["blocked"]
         assert block["sha256"] == hashlib.sha256(original.content).hexdigest()
@@ -72,7 +72,7 @@ async def test_a_blocked_text_is_given_to_nobody_and_its_hash_stays(suite: Suite
         assert [str(answer.url) for answer in answers if SECRET in answer.text] == []
         assert answers[-1].json()["id"] == wrong["id"], "a repeated request makes no second draft"
         for page in (page_of(wrong), page_of(notice)):
-            text = await Reader.of_unit(suite, story.units[0]).text(page)
+            text = await Reader.of_unit(suite, scenario.units[0]).text(page)
             assert SECRET not in text
             assert all(
                 w in text for w in (WHY["reasons"], block["sha256"], "cannot be called back")
@@ -82,14 +82,14 @@ async def test_a_blocked_text_is_given_to_nobody_and_its_hash_stays(suite: Suite
         assert (await unit.get("/v1/notifications-agenda"))["items"] == []
         await secretary.act(wrong, "reminder", expect=409)
         await secretary.act(wrong, "blocking", WHY, 409)
-        assert len(await hears(story, BLOCKED)) == 1
+        assert len(await hears(scenario, BLOCKED)) == 1
 
 
 async def test_a_blocked_file_leaves_the_correction_too_and_each_unit_hears_once(
     suite: Suite,
 ) -> None:
-    async with association(suite, 1) as story:
-        (first, second), unit = officers(story, Role.SECRETARY), story.unit(0)
+    async with association(suite, 1) as scenario:
+        (first, second), unit = officers(scenario, Role.SECRETARY), scenario.unit(0)
         wrong = await first.post("/v1/circulars", a_circular(acknowledgement_required=True), 201)
         files = f"{path_of(wrong)}/documents"
         file = await first.post(f"{files}?title=list.xlsx", content=SECRET, expect=201)
@@ -106,42 +106,42 @@ async def test_a_blocked_file_leaves_the_correction_too_and_each_unit_hears_once
             (block,) = (await unit.get(path_of(circular)))["blocked"]
             assert (block["file_name"], block["sha256"]) == ("list.xlsx", file["sha256"])
             await first.get(f"{path_of(circular)}/documents/{block['document_id']}", 409)
-        assert len(await hears(story, BLOCKED)) == 1
-        old, new = await story.inbox(0, "notifications.circular.issued")
+        assert len(await hears(scenario, BLOCKED)) == 1
+        old, new = await scenario.inbox(0, "notifications.circular.issued")
         assert ["acknowledgement" in n["allowed_actions"] for n in (old, new)] == [False, True]
         assert "The day was wrong." in (await unit.get(path_of(new)))["body"]["zh"]
-        assert page_of(right) in await Reader.of_unit(suite, story.units[0]).html(page_of(old))
+        assert page_of(right) in await Reader.of_unit(suite, scenario.units[0]).html(page_of(old))
         await unit.ask("GET", f"{path_of(old)}/original", expect=200)
 
 
 async def test_two_secretaries_correct_an_answer_and_the_first_words_stay(suite: Suite) -> None:
-    async with association(suite, 1) as story:
-        (first, second), unit = officers(story, Role.SECRETARY), story.unit(0)
+    async with association(suite, 1) as scenario:
+        (first, second), unit = officers(scenario, Role.SECRETARY), scenario.unit(0)
         petition = await unit.post("/v1/petitions", {"title": "接口", "text": "何时？"}, 201)
         await first.act(petition, "correction", {"text": "六月。"}, 409)
         await first.post("/v1/petitions/answer", {"petitions": [petition["id"]], "text": "五月。"})
         await first.act(petition, "correction", {"text": "五月。"}, 422)
         waits = await first.act(petition, "correction", {"text": "六月。"}, 202)
         assert len((await unit.get(path_of(petition)))["steps"]) == 1
-        await story.as_(f"dev:{story.units[0]}", Role.SECRETARY).agree(waits, 403)
+        await scenario.as_(f"dev:{scenario.units[0]}", Role.SECRETARY).agree(waits, 403)
         await second.agree(waits)
         steps = (await unit.get(path_of(petition)))["steps"]
         assert [(s["text"], s["is_replaced"]) for s in steps] == [
             ("五月。", True),
             ("六月。", False),
         ]
-        assert len(await hears(story, "notifications.petition.corrected")) == 1
+        assert len(await hears(scenario, "notifications.petition.corrected")) == 1
 
 
 async def test_two_registrars_correct_a_refusal_and_then_take_it_back(suite: Suite) -> None:
-    async with association(suite, 1) as story:
-        (first, second), applicant = officers(story, Role.REGISTRAR), Reader(suite, "applicant")
+    async with association(suite, 1) as scenario:
+        (first, second), applicant = officers(scenario, Role.REGISTRAR), Reader(suite, "applicant")
         asked = {"identifier": invented_identifier(Random(46)), **completed("applicant")}
         made = await applicant.api.post("/v1/applications", asked, 201)
         await first.act(made, "refusal", REFUSAL)
         await first.act(made, "correction", REFUSAL | {"ground": "too_small"}, 422)
         waits = await first.act(made, "correction", REFUSAL | {"reasons": "No licence."}, 202)
-        await story.as_("applicant", Role.REGISTRAR).agree(waits, 403)
+        await scenario.as_("applicant", Role.REGISTRAR).agree(waits, 403)
         await second.agree(waits)
         assert (await applicant.api.get(path_of(made)))["reasons"] == "No licence."
 

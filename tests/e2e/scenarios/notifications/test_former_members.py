@@ -9,7 +9,7 @@ import pytest_asyncio
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
-from tests.support.association import Story, association, with_convention
+from tests.support.association import Scenario, association, with_convention
 from tests.support.endpoints import release_waiting_mail
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
@@ -46,20 +46,20 @@ async def suite(postgres: TestPostgres, mails: Mailbox) -> AsyncIterator[Suite]:
             yield replace(suite, advance=advance)
 
 
-async def address_of(story: Story, place: int) -> str:
-    unit = await story.holder(Role.REGISTRAR).get(f"/v1/members/{story.units[place]}")
+async def address_of(scenario: Scenario, place: int) -> str:
+    unit = await scenario.holder(Role.REGISTRAR).get(f"/v1/members/{scenario.units[place]}")
     return str(unit["contact"]["contact_email"])
 
 
-async def has_left(story: Story, place: int) -> None:
+async def has_left(scenario: Scenario, place: int) -> None:
     async def is_known() -> bool:
         paths = "/v1/webhook-endpoints", "/v1/case-results/statistics"
-        return {(await story.unit(place).ask("GET", p)).status_code for p in paths} == {404}
+        return {(await scenario.unit(place).ask("GET", p)).status_code for p in paths} == {404}
 
     await eventually(is_known)
 
 
-async def letter(story: Story, mails: Mailbox, address: str, words: str) -> str:
+async def letter(scenario: Scenario, mails: Mailbox, address: str, words: str) -> str:
     """The one e-mail to ``address`` with these words. Letters leave in office hours."""
 
     async def found() -> list[str]:
@@ -67,7 +67,7 @@ async def letter(story: Story, mails: Mailbox, address: str, words: str) -> str:
         return [text for text in texts if words in text]
 
     async def has_arrived() -> bool:
-        await story.days(1)
+        await scenario.days(1)
         return bool(await found())
 
     await eventually(has_arrived)
@@ -75,13 +75,13 @@ async def letter(story: Story, mails: Mailbox, address: str, words: str) -> str:
     return text
 
 
-async def answer(story: Story, petition: dict[str, Any], text: str) -> None:
+async def answer(scenario: Scenario, petition: dict[str, Any], text: str) -> None:
     body = {"petitions": [petition["id"]], "text": text}
-    await story.holder(Role.SECRETARY).post("/v1/petitions/answer", body)
+    await scenario.holder(Role.SECRETARY).post("/v1/petitions/answer", body)
 
 
-async def circular(story: Story, title: str) -> dict[str, Any]:
-    secretary = story.holder(Role.SECRETARY)
+async def circular(scenario: Scenario, title: str) -> dict[str, Any]:
+    secretary = scenario.holder(Role.SECRETARY)
     draft = a_circular(title={"zh": title})
     issued: dict[str, Any] = await secretary.act(
         await secretary.post("/v1/circulars", draft, expect=201), "issue"
@@ -92,29 +92,29 @@ async def circular(story: Story, title: str) -> dict[str, Any]:
 async def test_a_unit_that_has_left_gets_its_answers_and_reads_what_is_its_own(
     suite: Suite, mails: Mailbox
 ) -> None:
-    async with association(suite, 3) as story:
-        unit, address = story.unit(A), await address_of(story, A)
-        own, foreign = await story.case(A), await story.case(B)
+    async with association(suite, 3) as scenario:
+        unit, address = scenario.unit(A), await address_of(scenario, A)
+        own, foreign = await scenario.case(A), await scenario.case(B)
         petition = await unit.post("/v1/petitions", PETITION, expect=201)
-        certificate = await unit.post(f"/v1/members/{story.units[A]}/certificates", expect=201)
-        got = await circular(story, "退出前的通函")
-        await unit.post(f"/v1/members/{story.units[A]}/withdrawal", {})
-        await has_left(story, A)
-        later = await circular(story, "退出后的通函")
+        certificate = await unit.post(f"/v1/members/{scenario.units[A]}/certificates", expect=201)
+        got = await circular(scenario, "退出前的通函")
+        await unit.post(f"/v1/members/{scenario.units[A]}/withdrawal", {})
+        await has_left(scenario, A)
+        later = await circular(scenario, "退出后的通函")
 
-        await answer(story, petition, ANSWER)
-        answered = await letter(story, mails, address, ANSWER)
+        await answer(scenario, petition, ANSWER)
+        answered = await letter(scenario, mails, address, ANSWER)
         assert page_of(petition) in answered
         assert "If it does not open, ask office@association.example" in answered
         for case, text in ((own, "甲违反第十三条。"), (foreign, "乙违反第十三条。")):
-            await story.decided(case, "circular")
-            await story.do(story.officer(2), case, "publication", text={"zh": text})
-        decided = await letter(story, mails, address, "A case about your unit was decided")
+            await scenario.decided(case, "circular")
+            await scenario.do(scenario.officer(2), case, "publication", text={"zh": text})
+        decided = await letter(scenario, mails, address, "A case about your unit was decided")
         assert "internal circular" not in decided, "e-mail has only the title"
         (result,) = await unit.pages("/v1/case-results")
-        assert page_of(result) in await letter(story, mails, address, "Internal circular")
+        assert page_of(result) in await letter(scenario, mails, address, "Internal circular")
 
-        pages = Reader.of_unit(suite, story.units[A])
+        pages = Reader.of_unit(suite, scenario.units[A])
         for language in ("zh", "en"):
             assert "甲违反" in await pages.text(page_of(result), language)
             assert "乙违反" not in await pages.text("/case-results", language)
@@ -122,7 +122,7 @@ async def test_a_unit_that_has_left_gets_its_answers_and_reads_what_is_its_own(
             assert "请各成员单位执行" in await pages.text(page_of(got), language)
             assert certificate["legal_name_zh"] in await pages.text(page_of(certificate), language)
         other = f"/v1/case-results/{result['number'] + 1}"
-        await story.unit(C).get(other)
+        await scenario.unit(C).get(other)
         for path in (other, f"{other}/editions", f"{other}/supervision-pack", path_of(later)):
             await unit.get(path, expect=404)
 
@@ -130,35 +130,41 @@ async def test_a_unit_that_has_left_gets_its_answers_and_reads_what_is_its_own(
 async def test_the_answer_to_a_merged_unit_reaches_its_address_and_its_successor(
     suite: Suite, mails: Mailbox
 ) -> None:
-    async with association(suite, 3) as story:
-        registrar, address = story.holder(Role.REGISTRAR), await address_of(story, A)
-        petition = await story.unit(A).post("/v1/petitions", PETITION, expect=201)
-        report = await story.report(A, B)
-        merger = {"successor_member_id": story.units[B], "evidence": "市场监管局第7号"}
-        await registrar.act(await registrar.get(f"/v1/members/{story.units[A]}"), "merger", merger)
+    async with association(suite, 3) as scenario:
+        registrar, address = scenario.holder(Role.REGISTRAR), await address_of(scenario, A)
+        petition = await scenario.unit(A).post("/v1/petitions", PETITION, expect=201)
+        report = await scenario.report(A, B)
+        merger = {"successor_member_id": scenario.units[B], "evidence": "市场监管局第7号"}
+        await registrar.act(
+            await registrar.get(f"/v1/members/{scenario.units[A]}"), "merger", merger
+        )
         ending = (await registrar.pages("/v1/endings"))[0]
-        await story.as_("second", Role.REGISTRAR).act(ending, "confirmation")
-        await story.days(12)
-        await has_left(story, A)
+        await scenario.as_("second", Role.REGISTRAR).act(ending, "confirmation")
+        await scenario.days(12)
+        await has_left(scenario, A)
 
-        await answer(story, petition, "已转请研究。")
-        await letter(story, mails, address, "已转请研究。")
-        await letter(story, mails, await address_of(story, B), "Your request was answered")
-        assert "已转请研究。" in await Reader.of_unit(suite, story.units[B]).text(page_of(petition))
+        await answer(scenario, petition, "已转请研究。")
+        await letter(scenario, mails, address, "已转请研究。")
+        await letter(scenario, mails, await address_of(scenario, B), "Your request was answered")
+        assert "已转请研究。" in await Reader.of_unit(suite, scenario.units[B]).text(
+            page_of(petition)
+        )
         correction = f"{path_of(petition)}/correction"
-        waits = await story.holder(Role.SECRETARY).post(
+        waits = await scenario.holder(Role.SECRETARY).post(
             correction, {"text": "不予采纳。"}, expect=202
         )
-        await story.as_("second secretary", Role.SECRETARY).agree(waits)
-        await letter(story, mails, address, "不予采纳。")
+        await scenario.as_("second secretary", Role.SECRETARY).agree(waits)
+        await letter(scenario, mails, address, "不予采纳。")
         mails.refusals[address] = "550 5.1.1 Unknown"
-        waits = await story.holder(Role.SECRETARY).post(correction, {"text": "采纳。"}, expect=202)
-        await story.as_("second secretary", Role.SECRETARY).agree(waits)
+        waits = await scenario.holder(Role.SECRETARY).post(
+            correction, {"text": "采纳。"}, expect=202
+        )
+        await scenario.as_("second secretary", Role.SECRETARY).agree(waits)
 
         async def registrars_know() -> bool:
-            await story.days(1)
+            await scenario.days(1)
             return "An answer does not reach" in str(await registrar.pages("/v1/inbox"))
 
         await eventually(registrars_know)
-        await story.unit(C).get(path_of(petition), expect=404)
-        await story.unit(B).get(path_of(report), expect=404)  # it must not learn who reported it
+        await scenario.unit(C).get(path_of(petition), expect=404)
+        await scenario.unit(B).get(path_of(report), expect=404)  # it must not learn who reported it

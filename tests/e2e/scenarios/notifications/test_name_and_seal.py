@@ -115,12 +115,12 @@ async def test_bad_input_gets_a_clear_message_and_changes_nothing(suite: Suite) 
     secretary = Secretary(suite)
     await secretary.names("云川协会", "Yunchuan", 2)
     before = await secretary.api.get("/v1/association")
-    for file, said in (
+    for file, text in (
         (b"<svg/>", "no complete PNG"),
         (picture().ljust(3_000_000), "500 kB. Make"),
     ):
         page = await secretary.submit("PUT association/seal", file)
-        assert (page.status_code, said in page.text) == (422, True)
+        assert (page.status_code, text in page.text) == (422, True)
     page = await secretary.submit("PUT association", name_zh="两\r\n行", telephone="456")
     assert (page.status_code, 'value="456"' in page.text) == (422, True)
     assert await secretary.api.get("/v1/association") == before
@@ -139,13 +139,13 @@ async def test_changes_at_the_same_time_all_count(suite: Suite) -> None:
 
 async def test_what_was_issued_keeps_its_name_and_seal(suite: Suite) -> None:
     secretary = Secretary(suite)
-    async with association(suite, 1) as story:
-        (unit,) = story.units
+    async with association(suite, 1) as scenario:
+        (unit,) = scenario.units
         member = Reader.of_unit(suite, unit)
         await secretary.names("旧协会", "Former Association", 3)
         drafts = [await secretary.api.post("/v1/circulars", a_circular(), 201) for _ in range(2)]
         await secretary.api.act(drafts[0], "issue")
-        (notice,) = await story.inbox(0, "notifications.circular")
+        (notice,) = await scenario.inbox(0, "notifications.circular")
         certificate = await member.api.post(f"/v1/members/{unit}/certificates", expect=201)
         await secretary.names("新协会", "Present Association", 4)
         for path in (f"/inbox/{notice['id']}", page_of(certificate)):
@@ -164,10 +164,10 @@ async def test_many_pages_cost_one_call_and_the_page_for_complaints_none(
     assert ("Yunchuan" in complaints, "/v1/association" in complaints) == (True, False)
     async with new_pages(network) as visitor:
         await visitor.get("/en/oversight")
-        assert network.asked == []
+        assert network.approval_request == []
         for _ in range(3):
             assert "Yunchuan" in (await visitor.get("/en/members")).text
-    assert network.asked.count("/v1/association") == 1
+    assert network.approval_request.count("/v1/association") == 1
 
 
 async def test_pages_open_with_the_last_name_while_notifications_hangs(
@@ -175,13 +175,13 @@ async def test_pages_open_with_the_last_name_while_notifications_hangs(
 ) -> None:
     await Secretary(suite).names("云川协会", "Yunchuan", 6)
     async with new_pages(network) as visitor:
-        monkeypatch.setattr(kept, "KEPT_SECONDS", 0)
+        monkeypatch.setattr(kept, "CACHE_SECONDS", 0)
         await visitor.get("/en/members")
         network.hangs = True
         for _ in range(2):
             page = await visitor.get("/en/members")
             assert (page.status_code, "Yunchuan" in page.text) == (200, True)
-    assert network.asked.count("/v1/association") == 2, "only one page has waited"
+    assert network.approval_request.count("/v1/association") == 2, "only one page has waited"
 
 
 async def test_the_page_and_the_email_to_sign_in_name_the_association(

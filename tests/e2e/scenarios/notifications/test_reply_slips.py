@@ -9,7 +9,7 @@ from openpyxl import load_workbook
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
-from tests.support.association import Story, association
+from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
 from tests.support.reader import Reader, main_of, page_of
 from tests.support.topologies import Suite
@@ -27,39 +27,39 @@ PDF = b"%PDF-1.7"
 class Slip:
     """An issued circular with a reply slip, and the id of its notice."""
 
-    story: Story
+    scenario: Scenario
     circular: dict[str, Any]
     id: str
 
     @classmethod
-    async def issued(cls, story: Story, draft: dict[str, Any] | None = None) -> "Slip":
-        secretary = story.holder(Role.SECRETARY)
-        named = a_circular(reply_slip=SLIP, audience={"kind": "members", "members": story.units})
+    async def issued(cls, scenario: Scenario, draft: dict[str, Any] | None = None) -> "Slip":
+        secretary = scenario.holder(Role.SECRETARY)
+        named = a_circular(reply_slip=SLIP, audience={"kind": "members", "members": scenario.units})
         draft = draft or await secretary.post("/v1/circulars", named, 201)
         circular = await secretary.act(draft, "issue")
         (notice,) = (await secretary.get(f"/v1/notices?about_id={circular['id']}"))["items"]
-        return cls(story, circular, notice["id"])
+        return cls(scenario, circular, notice["id"])
 
     async def reply(self, place: int, answers: Any, expect: int = 200) -> Any:
-        path, unit = f"/v1/inbox/{self.id}/reply", self.story.unit(place)
+        path, unit = f"/v1/inbox/{self.id}/reply", self.scenario.unit(place)
         return (await unit.ask("PUT", path, {"answers": answers}, expect=expect)).json()
 
     async def stamped(self, place: int) -> str:
         """Reply with a file. Returns its path."""
         path = f"/v1/inbox/{self.id}/reply/files?title=a.pdf"
-        file = await self.story.unit(place).post(path, content=PDF, expect=201)
+        file = await self.scenario.unit(place).post(path, content=PDF, expect=201)
         await self.reply(place, [{"是否参加": "参加", "盖章件": file["id"]}])
         return f"/v1/inbox/reply-files/{file['id']}"
 
     async def table(self) -> list[dict[str, Any]]:
         path = f"/v1/notices/{self.id}/replies"
-        found = await self.story.holder(Role.SECRETARY).pages(path)
-        return sorted(found, key=lambda one: self.story.units.index(one["member_id"]))
+        found = await self.scenario.holder(Role.SECRETARY).pages(path)
+        return sorted(found, key=lambda one: self.scenario.units.index(one["member_id"]))
 
 
 async def test_a_system_hears_of_a_slip_and_is_reminded_until_it_replies(suite: Suite) -> None:
-    async with association(suite, 2) as story:
-        slip, system = await Slip.issued(story), story.unit(0)
+    async with association(suite, 2) as scenario:
+        slip, system = await Slip.issued(scenario), scenario.unit(0)
         await slip.reply(1, STAYS)
         assert slip.id in (await system.ask("GET", "/v1/events", expect=200)).text
         notice = await system.post(f"/v1/inbox/{slip.id}/acknowledgement")
@@ -67,62 +67,62 @@ async def test_a_system_hears_of_a_slip_and_is_reminded_until_it_replies(suite: 
         assert (notice["allowed_actions"], notice["reply"]) == (["reply"], None)
         assert not (await system.get("/v1/inbox?unacknowledged=true"))["items"]
         assert (await system.get("/v1/notifications-agenda"))["items"]
-        member = Reader.of_unit(suite, story.units[0])
+        member = Reader.of_unit(suite, scenario.units[0])
         assert "Fill in the reply slip" in await member.text("/")
         assert "reply by" in await member.text("/inbox")
-        await story.holder(Role.SECRETARY).act(slip.circular, "reminder")
+        await scenario.holder(Role.SECRETARY).act(slip.circular, "reminder")
 
         async def is_reminded() -> bool:
-            return bool(await story.inbox(0, "notifications.circular.acknowledgement_due"))
+            return bool(await scenario.inbox(0, "notifications.circular.acknowledgement_due"))
 
         await eventually(is_reminded)
-        assert not await story.inbox(1, "notifications.circular.acknowledgement_due")
+        assert not await scenario.inbox(1, "notifications.circular.acknowledgement_due")
         assert (await slip.reply(0, COMES))["reply"]["answers"] == COMES
         assert not (await system.get("/v1/notifications-agenda"))["items"]
         assert "reply by" not in await member.text("/inbox")
 
 
 async def test_after_the_last_day_only_the_secretary_changes_a_reply(suite: Suite) -> None:
-    async with association(suite, 2) as story:
-        slip = await Slip.issued(story)
+    async with association(suite, 2) as scenario:
+        slip = await Slip.issued(scenario)
         await slip.reply(0, STAYS)
         assert (await slip.reply(0, COMES))["status"] == "acknowledged"
-        await story.days(40)
+        await scenario.days(40)
         assert (await slip.reply(0, STAYS, 409))["code"] == "reply_fixed"
         assert (await slip.reply(1, STAYS))["allowed_actions"] == []
         office, page = Reader(suite, "li", Role.SECRETARY), f"/notices/{slip.id}/replies"
-        act = f"PUT {page[1:]}/{story.units[0]}"
+        act = f"PUT {page[1:]}/{scenario.units[0]}"
         assert "=甲" in await office.html(f"{page}?do={act}")
         await office.done(page, act, **{"answers.0.是否参加": "不参加"})
         assert [one["reply"]["answers"] for one in await slip.table()] == [STAYS, STAYS]
-        seen = await Reader.of_unit(suite, story.units[0]).text(f"/inbox/{slip.id}")
+        seen = await Reader.of_unit(suite, scenario.units[0]).text(f"/inbox/{slip.id}")
         assert "The office entered your reply" in seen
 
 
 async def test_only_the_unit_and_the_secretary_read_a_file(suite: Suite) -> None:
-    async with association(suite, 2) as story:
-        slip, secretary = await Slip.issued(story), story.holder(Role.SECRETARY)
+    async with association(suite, 2) as scenario:
+        slip, secretary = await Slip.issued(scenario), scenario.holder(Role.SECRETARY)
         first, file = await slip.stamped(0), await slip.stamped(0)
         await secretary.get(first, 404)
-        for reader in (secretary, story.unit(0)):
+        for reader in (secretary, scenario.unit(0)):
             assert (await reader.ask("GET", file, expect=200)).content == PDF
-        await story.unit(1).get(file, 404)
+        await scenario.unit(1).get(file, 404)
         refused = await slip.reply(1, [{**STAYS[0], "盖章件": file.rpartition("/")[2]}], 422)
         assert refused["errors"][0]["code"] == "not_a_file"
 
 
 async def test_the_office_gets_sums_and_a_workbook_with_those_who_left(suite: Suite) -> None:
-    async with association(suite, 3) as story:
-        slip, office = await Slip.issued(story), Reader(suite, "li", Role.SECRETARY)
+    async with association(suite, 3) as scenario:
+        slip, office = await Slip.issued(scenario), Reader(suite, "li", Role.SECRETARY)
         await slip.reply(0, COMES)
         await slip.stamped(1)
-        await story.unit(1).post(f"/v1/members/{story.units[1]}/withdrawal", {})
+        await scenario.unit(1).post(f"/v1/members/{scenario.units[1]}/withdrawal", {})
 
         async def has_left() -> bool:
             return bool((await slip.table())[1]["has_left"])
 
         await eventually(has_left)
-        assert "reply by" not in await Reader.of_unit(suite, story.units[1]).text("/inbox")
+        assert "reply by" not in await Reader.of_unit(suite, scenario.units[1]).text("/inbox")
         page = f"/notices/{slip.id}/replies"
         assert page in await office.html(page_of(slip.circular))
         text = await office.text(page, "zh")
@@ -141,18 +141,18 @@ async def test_the_office_gets_sums_and_a_workbook_with_those_who_left(suite: Su
 
 
 async def test_who_does_not_come_and_leaves_names_is_summed_apart(suite: Suite) -> None:
-    async with association(suite, 2) as story:
-        slip = await Slip.issued(story)
+    async with association(suite, 2) as scenario:
+        slip = await Slip.issued(scenario)
         await slip.reply(0, COMES)
         await slip.reply(1, [{**STAYS[0], "大人/小孩": 5, "姓名": "丙"}])
         text = await Reader(suite, "li", Role.SECRETARY).text(f"/notices/{slip.id}/replies", "zh")
-        for said in ("参加 1 · 不参加 1", "小孩 (参加)2", "姓名 (参加)2", "小孩 (不参加)5"):
-            assert said in text
+        for message in ("参加 1 · 不参加 1", "小孩 (参加)2", "姓名 (参加)2", "小孩 (不参加)5"):
+            assert message in text
 
 
 async def test_a_refused_form_keeps_what_was_typed_and_uploaded(suite: Suite) -> None:
-    async with association(suite, 1) as story:
-        slip, member = await Slip.issued(story), Reader.of_unit(suite, story.units[0])
+    async with association(suite, 1) as scenario:
+        slip, member = await Slip.issued(scenario), Reader.of_unit(suite, scenario.units[0])
         page, act = f"/inbox/{slip.id}", f"PUT inbox/{slip.id}/reply"
         typed = {
             "answers.0.是否参加": "参加",
@@ -182,22 +182,24 @@ async def test_a_draft_keeps_its_slip_until_somebody_removes_it(suite: Suite) ->
 
 
 async def test_replies_move_to_a_correction_and_are_erased_with_its_text(suite: Suite) -> None:
-    async with association(suite, 1) as story:
-        old, secretary = await Slip.issued(story), story.holder(Role.SECRETARY)
+    async with association(suite, 1) as scenario:
+        old, secretary = await Slip.issued(scenario), scenario.holder(Role.SECRETARY)
         file = await old.stamped(0)
-        new = await Slip.issued(story, await secretary.act(old.circular, "correction", expect=201))
+        new = await Slip.issued(
+            scenario, await secretary.act(old.circular, "correction", expect=201)
+        )
         (unit,) = await new.table()
         assert unit["is_outstanding"]
         assert unit["reply"]["files"][0]["id"] in file
         assert (await old.reply(0, STAYS, 409))["code"] == "reply_to_corrected"
-        await story.unit(0).post(f"/v1/inbox/{new.id}/acknowledgement")
+        await scenario.unit(0).post(f"/v1/inbox/{new.id}/acknowledgement")
         assert not (await new.table())[0]["is_outstanding"]
 
         waits = await secretary.act(new.circular, "blocking", {"reasons": "误发。"}, 202)
-        await story.holder(Role.REGISTRAR).agree(waits)
+        await scenario.holder(Role.REGISTRAR).agree(waits)
         for slip in (old, new):
             for reader, path in (
-                (story.unit(0), f"/v1/inbox/{slip.id}"),
+                (scenario.unit(0), f"/v1/inbox/{slip.id}"),
                 (secretary, path_of(slip.circular)),
                 (secretary, f"/v1/notices/{slip.id}/replies"),
             ):
@@ -207,13 +209,13 @@ async def test_replies_move_to_a_correction_and_are_erased_with_its_text(suite: 
 
 
 async def test_copied_text_is_cleaned_and_every_answer_is_exported(suite: Suite) -> None:
-    async with association(suite, 1) as story:
+    async with association(suite, 1) as scenario:
         secretary, audience = (
-            story.holder(Role.SECRETARY),
-            {"kind": "members", "members": story.units},
+            scenario.holder(Role.SECRETARY),
+            {"kind": "members", "members": scenario.units},
         )
         body = a_circular(reply_slip="手机\ncontact\nversion：数字", audience=audience)
-        slip = await Slip.issued(story, await secretary.post("/v1/circulars", body, 201))
+        slip = await Slip.issued(scenario, await secretary.post("/v1/circulars", body, 201))
         refused = await slip.reply(0, [{"手机": "1\u202e3"}], expect=422)
         assert [error["code"] for error in refused["errors"]] == ["character_out_of_range"]
         await slip.reply(

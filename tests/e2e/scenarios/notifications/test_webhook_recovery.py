@@ -16,7 +16,7 @@ from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
 from tests.integration.notifications.delivery.owners import said
 from tests.integration.notifications.delivery.test_example_receivers import program, running
-from tests.support.association import Story, association
+from tests.support.association import Scenario, association
 from tests.support.credentials import credential_of
 from tests.support.eventually import eventually
 from tests.support.ports import free_port
@@ -34,15 +34,15 @@ PROPOSAL = {
 }
 
 
-async def issue(story: Story, count: int) -> None:
+async def issue(scenario: Scenario, count: int) -> None:
     """Issue circulars to the first unit."""
-    secretary = story.holder(Role.SECRETARY)
+    secretary = scenario.holder(Role.SECRETARY)
     for number in range(count):
         circular = {
             "category": "policy",
             "title": {"zh": f"通知{number}"},
             "body": {"zh": "请阅知。"},
-            "audience": {"kind": "members", "members": [story.units[0]]},
+            "audience": {"kind": "members", "members": [scenario.units[0]]},
         }
         await secretary.act(await secretary.post("/v1/circulars", circular, expect=201), "issue")
 
@@ -96,11 +96,11 @@ async def test_forwarding_catches_up_after_a_weekend(suite: Suite, tmp_path: Pat
     (command,) = re.findall(r"<code>(gongyue webhooks listen .*?)</code>", page, re.DOTALL)
     command = html.unescape(command).replace("3000", str(port))
     url, receiver = str(suite.http.base_url).rstrip("/"), program("receiver.py")
-    async with association(suite, 1) as story:
-        unit = story.unit(0)
-        client_id, client_secret = await credential_of(url, story.units[0])
+    async with association(suite, 1) as scenario:
+        unit = scenario.unit(0)
+        client_id, client_secret = await credential_of(url, scenario.units[0])
         shell = {"URL": url, "CLIENT_ID": client_id, "CLIENT_SECRET": client_secret}
-        await issue(story, 1)
+        await issue(scenario, 1)
         friday = await events_of(unit, "circular.issued", 1)
         assert friday[0]["body"]["type"] == "membership.member.acceded.v1"
         async with (
@@ -108,9 +108,9 @@ async def test_forwarding_catches_up_after_a_weekend(suite: Suite, tmp_path: Pat
             forwarding(command, tmp_path, WEBHOOK_SECRET=SECRET, **shell) as printed,
         ):
             await until_printed(printed, friday[-1]["id"])
-        await issue(story, 3)
-        await story.days(3)
-        await issue(story, 1)
+        await issue(scenario, 3)
+        await scenario.days(3)
+        await issue(scenario, 1)
         monday = await events_of(unit, "circular.issued", 5)
         async with forwarding(command, tmp_path, WEBHOOK_SECRET=SECRET, **shell) as printed:
             await until_printed(printed, "does not answer")
@@ -125,8 +125,8 @@ async def test_forwarding_catches_up_after_a_weekend(suite: Suite, tmp_path: Pat
 
 async def test_an_outage_is_rehearsed_with_the_clock(suite: Suite) -> None:
     """The receiver hangs up for six days. More webhooks wait than one run of a worker takes."""
-    async with association(suite, 1) as story, receiving(confirming) as receiver:
-        unit = story.unit(0)
+    async with association(suite, 1) as scenario, receiving(confirming) as receiver:
+        unit = scenario.unit(0)
         body = {"target_url": receiver.url("in"), "event_types": ["notifications.circular.*"]}
         endpoint = path_of(await unit.post("/v1/webhook-endpoints", body, expect=201))
 
@@ -137,7 +137,7 @@ async def test_an_outage_is_rehearsed_with_the_clock(suite: Suite) -> None:
             await eventually(is_so)
 
         async def is_failing() -> bool:
-            seen = await story.holder(Role.OPERATOR).get(
+            seen = await scenario.holder(Role.OPERATOR).get(
                 endpoint.replace("webhook-endpoints", "receivers")
             )
             return bool(seen["failing_since"])
@@ -145,17 +145,17 @@ async def test_an_outage_is_rehearsed_with_the_clock(suite: Suite) -> None:
         await until(endpoint, status="active")
         (check,) = (await unit.get(f"{endpoint}/deliveries"))["items"]
         receiver.behave = lambda _: Reply(cut=True)
-        await issue(story, 1)
+        await issue(scenario, 1)
         await eventually(is_failing)
         (first,) = (await unit.get(f"{endpoint}/deliveries?status=pending"))["items"]
         await until(path_of(first), tried=2)
-        await story.days(3)
+        await scenario.days(3)
         await until(path_of(first), tried=3)
-        await issue(story, 22)
+        await issue(scenario, 22)
         assert (await unit.get(endpoint))["status"] == "active"
-        await story.days(3)
+        await scenario.days(3)
         await until(endpoint, status="disabled", disabled_reason="failing")
-        await issue(story, 1)
+        await issue(scenario, 1)
         events = await events_of(unit, "circular.issued", 24)
         missed = [e["id"] for e in events if "circular.issued" in e["body"]["type"]]
 
@@ -182,10 +182,10 @@ async def test_an_outage_is_rehearsed_with_the_clock(suite: Suite) -> None:
 
 
 async def test_the_event_about_a_ballot_has_the_last_day_of_the_agenda(suite: Suite) -> None:
-    async with association(suite, 1) as story:
-        unit = story.unit(0)
-        proposal = await story.holder(Role.SECRETARY).post("/v1/proposals", PROPOSAL, expect=201)
-        await story.days(20)
+    async with association(suite, 1) as scenario:
+        unit = scenario.unit(0)
+        proposal = await scenario.holder(Role.SECRETARY).post("/v1/proposals", PROPOSAL, expect=201)
+        await scenario.days(20)
         events = await events_of(unit, "proposal.opened", 1)
         (opened,) = (e["body"] for e in events if "proposal.opened" in e["body"]["type"])
         agenda = (await unit.get("/v1/amendments-agenda"))["items"]

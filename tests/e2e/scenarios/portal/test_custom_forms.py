@@ -16,7 +16,7 @@ from deploy.demo.member_list import invented_identifier
 from services.portal.sign_in import MEMBER, TOKEN, TRIED
 from services.signin.signer import LIFETIME_SECONDS
 from shared.kernel.actor import Role
-from tests.support.association import Story, association
+from tests.support.association import Scenario, association
 from tests.support.reader import Reader, main_of
 from tests.support.topologies import Suite
 
@@ -33,7 +33,7 @@ A_CIRCULAR = {
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def story(suite: Suite) -> Story:
+async def scenario(suite: Suite) -> Scenario:
     async with association(suite, 3) as made:
         return made
 
@@ -78,7 +78,7 @@ def take_a_break(suite: Suite, client: httpx.AsyncClient, sub: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("wrong", "said"),
+    ("wrong", "text"),
     [
         ({"is_legal_representative": ""}, "Choose yes or no"),
         ({"is_legal_representative": "false"}, "the legal representative cannot sign"),
@@ -86,12 +86,12 @@ def take_a_break(suite: Suite, client: httpx.AsyncClient, sub: str) -> None:
     ],
 )
 async def test_an_application_is_not_filed_with_an_open_question(
-    suite: Suite, wrong: dict[str, str], said: str
+    suite: Suite, wrong: dict[str, str], text: str
 ) -> None:
     lawyer = Reader(suite, "hasty")
     page = await lawyer.send(*APPLY, **application(1, **wrong))
     assert page.status_code == 422
-    assert page.text.count(said) == 2, "above the form, and at its field"
+    assert page.text.count(text) == 2, "above the form, and at its field"
     assert 'value="北京第1新成员有限公司"' in page.text
     assert (await lawyer.api.get("/v1/applications"))["items"] == []
 
@@ -120,9 +120,11 @@ async def test_a_wrong_chinese_name_is_no_mistake_in_the_empty_english_one(suite
     assert re.findall(r'<a href="#(particulars[^"]*)"', page.text) == ["particulars.legal_name_zh"]
 
 
-async def test_a_customer_complains_from_the_page_of_a_member(suite: Suite, story: Story) -> None:
+async def test_a_customer_complains_from_the_page_of_a_member(
+    suite: Suite, scenario: Scenario
+) -> None:
     """She names neither the unit, nor a rule, nor a last day."""
-    public, she, unit = Reader(suite), Reader(suite, "customer"), story.units[0]
+    public, she, unit = Reader(suite), Reader(suite, "customer"), scenario.units[0]
     assert link(await public.html("/"), "Complain about a member") == "/en/complain"
     first = link(await public.html(f"/members/{unit}"), "Complain about this member")
     told = await public.html(first.removeprefix("/en"))
@@ -134,7 +136,7 @@ async def test_a_customer_complains_from_the_page_of_a_member(suite: Suite, stor
     incident = {"allegations.0.facts": "多扣了费。", "allegations.0.from_on": "2026-01-05"}
     empty = {"allegations.1.facts": "", "allegations.1.provision": ""}
     sent = await she.send(form, "POST reports", respondent=unit, text="请查。", **incident, **empty)
-    docket = await story.holder(Role.CASE_OFFICER).get(f"/v1{made_by(sent)}/docket")
+    docket = await scenario.holder(Role.CASE_OFFICER).get(f"/v1{made_by(sent)}/docket")
     (alleged,) = docket["items"][0]["details"]["allegations"]
     assert (alleged["facts"], alleged["to_on"]) == ("多扣了费。", "2026-01-05")
     assert "decides within 15 days" in await she.text(made_by(sent))
@@ -144,11 +146,11 @@ async def test_a_customer_complains_from_the_page_of_a_member(suite: Suite, stor
 
 
 async def test_somebody_who_may_only_vote_for_a_unit_is_led_to_complain_in_person(
-    suite: Suite, story: Story
+    suite: Suite, scenario: Scenario
 ) -> None:
     mandate = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "dev:voter"}}
-    path = f"/v1/members/{story.units[0]}/representatives"
-    await story.unit(0).post(path, {**mandate, "scopes": ["vote"]}, expect=201)
+    path = f"/v1/members/{scenario.units[0]}/representatives"
+    await scenario.unit(0).post(path, {**mandate, "scopes": ["vote"]}, expect=201)
     async with browser(suite) as they:
         refused = await they.get("/sign-in?login_hint=voter&to=/en/reports?do=new")
         choice = link(main_of(refused), "Act for yourself or")
@@ -165,17 +167,17 @@ async def test_a_link_with_an_unknown_member_leads_to_the_empty_form(
 
 
 async def test_a_first_dispute_has_three_questions_that_lead_to_each_other(
-    suite: Suite, story: Story
+    suite: Suite, scenario: Scenario
 ) -> None:
-    form = await Reader.of_unit(suite, story.units[1]).html("/disputes?do=new")
+    form = await Reader.of_unit(suite, scenario.units[1]).html("/disputes?do=new")
     assert re.findall(r"<small>(\d of \d)</small>", form) == ["1 of 3", "2 of 3", "3 of 3"]
     assert re.findall(r'href="#(question-\d)"', form) == re.findall(r'id="(question-[23])"', form)
     assert 'name="follows"' not in form
-    she = Reader.of_unit(suite, story.units[1])
-    own = await story.public().get(f"/v1/members/{story.units[1]}")
+    she = Reader.of_unit(suite, scenario.units[1])
+    own = await scenario.public().get(f"/v1/members/{scenario.units[1]}")
     (mark,) = re.findall(r"S\d+", own["legal_name_zh"])  # the only part that all three names have
     asked = main_of(await she.send("/disputes?do=new", "POST disputes", parties=mark, text="欠款"))
-    assert [f'name="unit:{mark}" value="{unit}"' in asked for unit in story.units] == [
+    assert [f'name="unit:{mark}" value="{unit}"' in asked for unit in scenario.units] == [
         True,
         False,
         True,
@@ -236,9 +238,9 @@ async def test_signing_in_to_apply_ends_on_the_form(suite: Suite) -> None:
         assert "Which company wants" in (await they.get(f"{to}&login_hint=applicant")).text
 
 
-async def test_after_a_break_people_go_on_as_they_were(suite: Suite, story: Story) -> None:
+async def test_after_a_break_people_go_on_as_they_were(suite: Suite, scenario: Scenario) -> None:
     """Also as a private person: else the unit could read the report."""
-    unit = story.units[2]
+    unit = scenario.units[2]
     async with browser(suite) as they:
         await they.get(f"/sign-in?login_hint={unit}&to=/en/")
         await they.post("/en/mandates", data={"act_for": "none"})
@@ -277,11 +279,11 @@ async def test_all_faults_of_an_application_stand_at_their_fields(suite: Suite) 
     sent = await Reader(suite, "hasty").send(*APPLY, **application(1, **wrong))
     assert sent.status_code == 422
     at_fields = " ".join(re.findall('class="mistake">([^<]+)', main_of(sent)))
-    for said in ("must have 18 characters", "no such sector", "one whole e-mail address"):
-        assert said in at_fields
+    for text in ("must have 18 characters", "no such sector", "one whole e-mail address"):
+        assert text in at_fields
 
 
-@pytest.mark.usefixtures("story")
+@pytest.mark.usefixtures("scenario")
 async def test_a_day_that_a_rule_refuses_is_marked_at_its_field(suite: Suite) -> None:
     secretary = Reader(suite, "secretary", Role.SECRETARY)
     draft = made_by(await secretary.send(*WRITE, **A_CIRCULAR))

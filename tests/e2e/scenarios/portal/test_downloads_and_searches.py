@@ -15,7 +15,7 @@ import pytest_asyncio
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
-from tests.support.association import Story, association
+from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
 from tests.support.postgres import ZONE
 from tests.support.reader import Reader, main_of, page_of
@@ -28,7 +28,7 @@ FULL_WIDTH = {point: point + 0xFEE0 for point in range(0x21, 0x7F)} | {0x20: 0x3
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def story(suite: Suite) -> AsyncIterator[Story]:
+async def scenario(suite: Suite) -> AsyncIterator[Scenario]:
     async with association(suite, 3) as made:
         yield made
 
@@ -57,7 +57,7 @@ async def checked(registrar: Reader, file: bytes, query: str = "") -> list[dict[
     return await registrar.api.pages(f"{path_of(job)}/rows")
 
 
-@pytest.mark.usefixtures("story")
+@pytest.mark.usefixtures("scenario")
 @pytest.mark.parametrize(("language", "heading"), [("zh", "联系电话"), ("en", "Contact phone")])
 async def test_the_register_comes_back_with_a_change(
     suite: Suite, language: str, heading: str
@@ -85,16 +85,16 @@ async def test_the_register_comes_back_with_a_change(
 
 
 async def test_a_spreadsheet_has_names_words_and_local_times(
-    suite: Suite, story: Story, monkeypatch: pytest.MonkeyPatch
+    suite: Suite, scenario: Scenario, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Titles stay as they were typed, also one that is a word of the API and one that is a formula."""
     monkeypatch.setattr("services.portal.api.MOST", 1)  # so that each list has several pages
     for title in ("answered", "=1+1"):
         body = {"title": title, "text": "请反映。"}
-        made = await story.unit(A).post("/v1/petitions", body, expect=201)
+        made = await scenario.unit(A).post("/v1/petitions", body, expect=201)
     secretary = Reader(suite, "secretary", Role.SECRETARY)
     latest, first = rows_of(await sheet_on(secretary, "/petitions?status=submitted", "zh"))
-    unit = await secretary.api.get(f"/v1/members/{story.units[A]}")
+    unit = await secretary.api.get(f"/v1/members/{scenario.units[A]}")
     assert first["标题"] == "answered"
     assert latest == {
         "单位": unit["legal_name_zh"],
@@ -107,8 +107,8 @@ async def test_a_spreadsheet_has_names_words_and_local_times(
     assert empty.decode() == "\ufeffUnit,Title,Text,Status,Created\r\n"
     assert (await suite.http.get("/en/sheets/petitions.csv")).status_code == 401
 
-    await story.dispute(A, B)
-    (row,) = rows_of(await sheet_on(Reader.of_unit(suite, story.units[A]), "/disputes", "zh"))
+    await scenario.dispute(A, B)
+    (row,) = rows_of(await sheet_on(Reader.of_unit(suite, scenario.units[A]), "/disputes", "zh"))
     assert unit["legal_name_zh"] in row["当事人"]
     assert re.fullmatch(r"答复争议: [\d-]{10} \(进行中\)", row["期限"])
 
@@ -125,8 +125,10 @@ async def test_a_document_gets_its_ending(suite: Suite) -> None:
     )
 
 
-async def test_codes_are_shown_in_fours_and_typed_in_any_way(suite: Suite, story: Story) -> None:
-    anybody, unit = Reader(suite), story.units[B]
+async def test_codes_are_shown_in_fours_and_typed_in_any_way(
+    suite: Suite, scenario: Scenario
+) -> None:
+    anybody, unit = Reader(suite), scenario.units[B]
     filed = await anybody.send("/oversight", "POST oversight-reports", text="未回避。")
     (code,) = re.findall(r"<code>((?:\w{4} ){6}\w{4})</code>", filed.text)
     assert code.replace(" ", "") not in filed.text
@@ -152,9 +154,9 @@ def circular(title: str) -> dict[str, Any]:
 
 
 async def test_a_circular_is_found_by_its_number_and_by_words_in_any_order(
-    suite: Suite, story: Story
+    suite: Suite, scenario: Scenario
 ) -> None:
-    secretary, member = story.holder(Role.SECRETARY), story.unit(A)
+    secretary, member = scenario.holder(Role.SECRETARY), scenario.unit(A)
     for title in ("关于年会的通知", "关于网络安全检查的通知"):
         draft = await secretary.post("/v1/circulars", circular(title), expect=201)
         number = (await secretary.act(draft, "issue"))["number"]
@@ -169,7 +171,7 @@ async def test_a_circular_is_found_by_its_number_and_by_words_in_any_order(
             assert [one["number"] for one in found] == [number], (typed, path)
     for typed in ("年会 安全", f"C-{year}-003", f"R-{year}-002", "-"):
         assert (await member.get(f"/v1/circulars?q={quote(typed)}"))["items"] == []
-    page = await Reader.of_unit(suite, story.units[A]).html(f"/inbox?q={number}", "zh")
+    page = await Reader.of_unit(suite, scenario.units[A]).html(f"/inbox?q={number}", "zh")
     assert ("网络安全" in page, "年会" in page, 'name="q"' in page) == (True, False, True)
 
     (notice,) = (await secretary.get(f"/v1/notices?q={number}"))["items"]
@@ -180,13 +182,13 @@ async def test_a_circular_is_found_by_its_number_and_by_words_in_any_order(
 
 
 async def test_a_circular_of_the_early_morning_stands_on_its_own_day(
-    suite: Suite, story: Story
+    suite: Suite, scenario: Scenario
 ) -> None:
     """In UTC, it is still the day before."""
-    now = datetime.fromisoformat((await story.public().get("/v1/test-clock"))["now"])
+    now = datetime.fromisoformat((await scenario.public().get("/v1/test-clock"))["now"])
     morning = (now.astimezone(ZONE) + timedelta(days=1)).replace(hour=7, minute=30, second=1)
     step = {"days": (morning - now).days, "seconds": (morning - now).seconds}
-    await story.as_("dev:operator", Role.OPERATOR).post("/v1/test-clock", step)
+    await scenario.as_("dev:operator", Role.OPERATOR).post("/v1/test-clock", step)
     secretary = Reader(suite, "secretary", Role.SECRETARY)
     draft = await secretary.api.post("/v1/circulars", circular("清晨的通知"), expect=201)
     await secretary.api.act(draft, "issue")

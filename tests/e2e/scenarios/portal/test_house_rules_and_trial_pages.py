@@ -46,7 +46,7 @@ async def test_all_read_the_rules_in_words_and_only_secretaries_get_forms(suite:
 
 
 @pytest.mark.parametrize(
-    ("key", "value", "said"),
+    ("key", "value", "text"),
     [
         ("dispute.answer_term", {"days": 20}, "Answer to the dispute” becomes: 20 days"),
         ("holidays.CN", {"days": 1}, "(China)” becomes: yes"),
@@ -56,7 +56,7 @@ async def test_all_read_the_rules_in_words_and_only_secretaries_get_forms(suite:
     ],
 )
 async def test_the_short_form_ends_on_an_act_that_waits_for_another_officer(
-    suite: Suite, key: str, value: dict[str, int], said: str
+    suite: Suite, key: str, value: dict[str, int], text: str
 ) -> None:
     author, second = Reader(suite, "s", Role.SECRETARY), Reader(suite, "r", Role.REGISTRAR)
     sent = await change_rule(author, key, **value)
@@ -68,7 +68,7 @@ async def test_the_short_form_ends_on_an_act_that_waits_for_another_officer(
     assert act in await second.html("/agenda?mine=true")
     assert act in await second.html("/rulebook")
     page = await second.html(act)
-    assert said in Markup(page).striptags()
+    assert text in Markup(page).striptags()
     assert "工作需要。" in page.partition("<details")[0]
     assert "becomes" not in await second.text(act, "zh")
 
@@ -111,10 +111,10 @@ async def test_circulars_say_what_is_a_draft_corrected_or_blocked(suite: Suite) 
         await secretary.api.act(wrong, "issue")
         page = page_of(wrong)
         etag = (await secretary.api.ask("GET", f"/v1{page}")).headers["etag"]
-        said = await secretary.done(
+        message = await secretary.done(
             page, f"POST {page[1:]}/correction", etag=etag, mistake="日期。"
         )
-        assert "You must still change and issue it" in said
+        assert "You must still change and issue it" in message
         copy = f"/circulars/{(await secretary.api.get(f'/v1{page}'))['correction_id']}"
         for place in (copy, f"{copy}?do=issue"):
             assert "The third of June." in await secretary.text(place, "zh")

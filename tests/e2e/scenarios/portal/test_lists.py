@@ -78,15 +78,15 @@ async def test_filters_are_folded_until_one_is_set_and_say_when_nothing_is_left(
 
 
 async def test_the_search_finds_a_unit_that_has_left(suite: Suite) -> None:
-    async with association(suite, 2) as story:
-        public, path = Reader(suite), f"/members/{story.units[0]}"
+    async with association(suite, 2) as scenario:
+        public, path = Reader(suite), f"/members/{scenario.units[0]}"
         unit = await public.api.get(f"/v1{path}")
         search = f"/members?q={unit['identifier']}"
         assert "that has left" not in await public.text(search)
         nobody = await public.text("/members?status=ceased")
         assert re.match("Former members .* Nobody has left", nobody)
-        await story.unit(0).post(f"/v1{path}/withdrawal", {})
-        await story.days(1)
+        await scenario.unit(0).post(f"/v1{path}/withdrawal", {})
+        await scenario.days(1)
         page = await public.html(search)
         assert "No member matches, but a unit that has left does" in page
         assert path in page
@@ -105,14 +105,14 @@ async def test_the_operator_reads_what_is_wrong_and_what_to_do(
     operator = Reader(suite, "operator", Role.OPERATOR)
     assert "There is no backup yet" in await operator.text("/operator")
     database = Database(postgres.server.url("membership", "membership"), zone=ZONE)
-    async with database.begin() as work:
-        await record_act(work, OPERATOR, "backup", BACKUPS, None)
+    async with database.begin() as tx:
+        await record_act(tx, OPERATOR, "backup", BACKUPS, None)
     page = await operator.text("/operator")
     assert "The last backup was 1 minute ago" in page
     assert "gongyue backup" not in page
     await suite.advance(3)
-    async with database.begin() as work:
-        await add_dead_event(work)
+    async with database.begin() as tx:
+        await add_dead_event(tx)
     await database.close()
     page = await operator.text("/operator")
     assert "There was no backup for 3 days. Run “gongyue backup”" in page

@@ -46,30 +46,30 @@ async def apply(applicant: Reader, seed: int, **but: Any) -> dict[str, Any]:
 async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -> None:
     """Before she submits it, on her home page, and on the proposal."""
     who = "Who can: a secretary who neither proposed nor supported it."
-    async with association(suite) as story:
+    async with association(suite) as scenario:
         she, other = (Reader(suite, name, Role.SECRETARY) for name in ("she", "other"))
         base = (await she.api.get("/v1/convention"))["version"]["version"]
         change = {"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}
         words = {"title": {"zh": "修改第五条"}, "reasons": {"zh": "更为清楚。"}}
         draft = {"base_version": base, "changes": [change], **words}
-        for author in (she, Reader.of_unit(suite, story.units[A])):
+        for author in (she, Reader.of_unit(suite, scenario.units[A])):
             kept = await author.api.post("/v1/proposal-drafts", draft, expect=201)
             assert (who in await author.text(page_of(kept))) == (author is she)
         proposal = await she.api.post("/v1/proposals", draft, expect=201)
         path, page = path_of(proposal), page_of(proposal)
-        await story.days(16)
+        await scenario.days(16)
         assert "投票中" in await she.text(page, "zh")
         for member in await she.api.pages("/v1/members"):
             await Reader.of_unit(suite, member["id"]).api.put(f"{path}/vote", {"choice": "for"})
-        unit = Reader.of_unit(suite, story.units[A])
-        said = await unit.done(page, f"PUT {page[1:]}/vote", choice="for")
-        assert "Next: Close of the ballot" in said
+        unit = Reader.of_unit(suite, scenario.units[A])
+        text = await unit.done(page, f"PUT {page[1:]}/vote", choice="for")
+        assert "Next: Close of the ballot" in text
         assert re.search("vote was counted</summary>[^/]+--receipt", await unit.html(page))
-        voter = Reader(suite, f"dev:{story.units[A]}", Role.BALLOT_OFFICER)
+        voter = Reader(suite, f"dev:{scenario.units[A]}", Role.BALLOT_OFFICER)
         assert withheld(await voter.api.get(path)) == {"extension": "voter_extends"}
         async with association(suite, 1) as later:
             assert withheld(await later.unit(A).get(path)) == {"vote": "not_on_the_roll"}
-        await story.days(31)
+        await scenario.days(31)
 
         assert withheld(await she.api.get(path)) == {"promulgation": "proposer_promulgates"}
         for place in ("/", page):
@@ -108,9 +108,9 @@ async def test_a_returned_application_begins_with_what_is_missing(suite: Suite) 
 
 
 async def test_a_registrar_reads_that_her_own_entries_wait_for_another_one(suite: Suite) -> None:
-    async with association(suite, 1) as story:
+    async with association(suite, 1) as scenario:
         she, other = (Reader(suite, name, Role.REGISTRAR) for name in ("first", "second"))
-        unit = await she.api.get(f"/v1/members/{story.units[A]}")
+        unit = await she.api.get(f"/v1/members/{scenario.units[A]}")
         code = await she.api.act(unit, "claim-code", {"reasons": "代表已离职。"}, 201)
         evidence = {"evidence": "来函〔2026〕第 8 号"}
         await she.api.act(
@@ -140,30 +140,30 @@ async def test_a_registrar_reads_that_her_own_entries_wait_for_another_one(suite
             assert waits in await she.text("/")
             await other.api.act(resource, action, body)
         assert waits not in await other.text("/")
-        await story.public().get("/v1/members?awaits_registrar=true", expect=403)
+        await scenario.public().get("/v1/members?awaits_registrar=true", expect=403)
 
 
 async def test_case_officers_read_what_they_must_leave_to_a_colleague(suite: Suite) -> None:
-    async with association(suite, 2) as story:
+    async with association(suite, 2) as scenario:
         she, other = (Reader(suite, name, Role.CASE_OFFICER) for name in ("opens", "judges"))
         assert "Before you do this: Who opened" in await she.text("/violation-cases?do=new")
-        opening = {"respondent": story.units[B], "text": "抽查发现。", "allegations": [CONDUCT]}
+        opening = {"respondent": scenario.units[B], "text": "抽查发现。", "allegations": [CONDUCT]}
         case = await she.api.post("/v1/violation-cases", opening, expect=201)
         assert withheld(case) == {"discontinuance": "took_part"}
         await she.api.act(case, "assignment", {"capacity": "investigator", "no_conflict": True})
         await she.api.act(case, "service", {"text": "请陈述意见。"})
-        await story.unit(B).act(case, "response", {"text": "没有补充。", "complete": True})
+        await scenario.unit(B).act(case, "response", {"text": "没有补充。", "complete": True})
         await she.api.act(
             case, "findings", {"text": "调查结束。", "findings": [finding(1)], "intended": None}
         )
         for place in ("/", page_of(case)):
             assert "Not for you: Decide." in await she.text(place)
             assert "Not for you" not in await other.text(place)
-        assert withheld(await story.unit(B).get(path_of(case))) == {}
+        assert withheld(await scenario.unit(B).get(path_of(case))) == {}
 
-        report = await story.report(A, B)
+        report = await scenario.report(A, B)
         await she.api.act(report, "refusal", {"text": "没有证据。"})
-        await story.unit(A).act(report, "objection", {"text": "请再审查。"})
+        await scenario.unit(A).act(report, "objection", {"text": "请再审查。"})
         assert withheld(await she.api.get(path_of(report))).keys() == {
             "opening",
             "joining",
@@ -192,19 +192,19 @@ async def test_the_last_day_to_sign_stands_with_those_who_can_sign(suite: Suite)
 
 async def test_a_unit_reads_the_offers_among_which_it_accepts_one(suite: Suite) -> None:
     """Not its own, which is the latest, and none that was replaced or refused."""
-    async with association(suite, 3) as story:
-        dispute = await story.dispute(A, B, C)
-        she, form = Reader.of_unit(suite, story.units[B]), f"{page_of(dispute)}?do=acceptance"
+    async with association(suite, 3) as scenario:
+        dispute = await scenario.dispute(A, B, C)
+        she, form = Reader.of_unit(suite, scenario.units[B]), f"{page_of(dispute)}?do=acceptance"
 
         async def choices() -> str:
             return (await she.html(form)).partition("<form")[2].partition("</form>")[0]
 
         assert "No offer is open to your unit." in await she.text(form)
         for place, text in ((A, "旧方案"), (A, "赔偿一万元"), (C, "各担费用"), (B, "我方方案")):
-            await story.do(story.unit(place), dispute, "offer", text=text)
+            await scenario.do(scenario.unit(place), dispute, "offer", text=text)
         assert re.findall('class="text">(.*?)<', await choices()) == ["赔偿一万元", "各担费用"]
         assert " checked" not in await choices()
-        await story.do(story.unit(A), dispute, "offer-refusal", offer=4)
+        await scenario.do(scenario.unit(A), dispute, "offer-refusal", offer=4)
         assert re.findall(r'value="(\d)" required( checked)?', await choices()) == [
             ("3", " checked")
         ]
@@ -230,14 +230,14 @@ async def test_the_page_of_an_act_shows_what_it_is_about(suite: Suite) -> None:
     for provision in convention["provisions"]:
         assert all(line in instrument for line in provision["texts"]["zh"].splitlines())
 
-    async with association(suite, 2) as story:
+    async with association(suite, 2) as scenario:
         change = {"kind": "replace", "id": "art_6", "texts": {"zh": "另一条文。"}}
         words = {"title": {"zh": "修改第六条"}, "reasons": {"zh": "更为清楚。"}}
         draft = {"base_version": convention["version"]["version"], "changes": [change], **words}
-        proposal = await story.unit(A).post("/v1/proposals", draft, expect=201)
-        supporter = Reader.of_unit(suite, story.units[B])
+        proposal = await scenario.unit(A).post("/v1/proposals", draft, expect=201)
+        supporter = Reader.of_unit(suite, scenario.units[B])
         assert "另一" in await above_the_button(supporter, proposal, "support")
-        unit = await registrar.api.get(f"/v1/members/{story.units[A]}")
+        unit = await registrar.api.get(f"/v1/members/{scenario.units[A]}")
         await registrar.api.act(unit, "dissolution", {"evidence": "登记机关公告"})
         ending, *_ = await registrar.api.pages("/v1/endings")
         second = Reader(suite, "second", Role.REGISTRAR)
@@ -260,7 +260,7 @@ async def test_the_page_of_an_act_shows_what_it_is_about(suite: Suite) -> None:
 
 
 async def test_only_ballots_are_voted_on_in_chinese(suite: Suite) -> None:
-    async with association(suite, 1) as story:
+    async with association(suite, 1) as scenario:
         customer, officer = Reader(suite, "customer"), Reader(suite, "asks", Role.CASE_OFFICER)
         alleged = {
             "citation": "第十三条",
@@ -268,7 +268,7 @@ async def test_only_ballots_are_voted_on_in_chinese(suite: Suite) -> None:
             "from_on": "2026-01-01",
             "to_on": "2026-02-01",
         }
-        told = {"respondent": story.units[A], "text": "请查处。", "allegations": [alleged]}
+        told = {"respondent": scenario.units[A], "text": "请查处。", "allegations": [alleged]}
         report = await customer.api.post("/v1/reports", told, expect=201)
         asked = {"text": "请自查。", "provisions": ["art_13"], "audience": {"kind": "all"}}
         inspection = await officer.api.post("/v1/inspections", asked, expect=201)
@@ -281,14 +281,14 @@ async def test_only_ballots_are_voted_on_in_chinese(suite: Suite) -> None:
 
 
 async def test_only_registrars_are_asked_whether_a_unit_can_be_reached(suite: Suite) -> None:
-    async with association(suite, 1) as story:
-        form = f"/members/{story.units[A]}?do=change"
+    async with association(suite, 1) as scenario:
+        form = f"/members/{scenario.units[A]}?do=change"
         assert 'name="unreachable"' in await Reader(suite, "first", Role.REGISTRAR).html(form)
-        assert 'name="unreachable"' not in await Reader.of_unit(suite, story.units[A]).html(form)
+        assert 'name="unreachable"' not in await Reader.of_unit(suite, scenario.units[A]).html(form)
 
 
 async def test_a_lawyer_of_both_sides_is_asked_who_has_agreed(suite: Suite) -> None:
-    async with association(suite, 2) as story:
+    async with association(suite, 2) as scenario:
         mandate = {
             "kind": "entrusted",
             "name": "李律师",
@@ -296,31 +296,31 @@ async def test_a_lawyer_of_both_sides_is_asked_who_has_agreed(suite: Suite) -> N
             "scopes": ["cases"],
         }
         for place in (A, B):
-            await story.unit(place).post(
-                f"/v1/members/{story.units[place]}/representatives", mandate, 201
+            await scenario.unit(place).post(
+                f"/v1/members/{scenario.units[place]}/representatives", mandate, 201
             )
-        for_a, for_b = (Reader(suite, "lawyer", member=unit) for unit in story.units)
-        dispute = await story.dispute(A, B)
+        for_a, for_b = (Reader(suite, "lawyer", member=unit) for unit in scenario.units)
+        dispute = await scenario.dispute(A, B)
 
         async def is_known() -> bool:
             answers = [await side.api.ask("GET", path_of(dispute)) for side in (for_a, for_b)]
             return all(answer.is_success for answer in answers)
 
         await eventually(is_known)
-        await story.do(for_a.api, dispute, "offer", text="赔偿一万元。")
+        await scenario.do(for_a.api, dispute, "offer", text="赔偿一万元。")
         form, act = f"{page_of(dispute)}?do=acceptance", f"POST {page_of(dispute)[1:]}/acceptance"
         asked = await for_b.send(form, act, offer="2")
         assert asked.status_code == 422
         assert "You have also acted for another side" in asked.text
-        assert len(await story.docket(story.unit(B), dispute)) == 2
+        assert len(await scenario.docket(scenario.unit(B), dispute)) == 2
         await for_b.send(form, act, offer="2", text="王总已同意。")
-        *_, accepted, settled = await story.docket(story.unit(B), dispute)
+        *_, accepted, settled = await scenario.docket(scenario.unit(B), dispute)
         assert (accepted["text"], settled["action"]) == ("王总已同意。", "settlement")
 
 
 async def test_a_buyer_keeps_or_ends_what_the_seller_has_left(suite: Suite) -> None:
-    async with association(suite, 1) as story:
-        (unit,) = story.units
+    async with association(suite, 1) as scenario:
+        (unit,) = scenario.units
         seller, buyer = Reader.of_unit(suite, unit), Reader(suite, "buyer", member=unit)
         path, page = f"/v1/members/{unit}", f"/members/{unit}"
         mandate = {"kind": "entrusted", "name": "卖方律师", "scopes": ["all"]}

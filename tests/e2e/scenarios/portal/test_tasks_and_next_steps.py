@@ -18,7 +18,7 @@ from services.portal.home import MOST_DUTIES, MOST_UNITS
 from services.portal.sign_in import MEMBER, TOKEN, SignIn
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
-from tests.support.association import Story, association, with_convention
+from tests.support.association import Scenario, association, with_convention
 from tests.support.convention import an_import
 from tests.support.eventually import eventually
 from tests.support.postgres import ZONE, TestPostgres
@@ -47,8 +47,8 @@ async def about(reader: Reader, matter: dict[str, Any]) -> list[str]:
     return [line for line in await lines(reader) if short_id(matter["id"]) in line]
 
 
-async def issue_circular(story: Story, **audience: Any) -> None:
-    secretary, words = story.holder(Role.SECRETARY), {"zh": "请执行。", "en": "Read me"}
+async def issue_circular(scenario: Scenario, **audience: Any) -> None:
+    secretary, words = scenario.holder(Role.SECRETARY), {"zh": "请执行。", "en": "Read me"}
     draft = {"category": "regulation", "title": words, "body": words, "audience": audience}
     made = await secretary.post(
         "/v1/circulars", {**draft, "acknowledgement_required": True}, expect=201
@@ -83,21 +83,21 @@ async def test_an_association_and_its_members_are_led_through_their_first_steps(
     await follow_links(officer)
     await check_a_text(officer)
     await with_convention(suite)
-    async with association(suite, 1) as story:
+    async with association(suite, 1) as scenario:
         assert await done(officer) == [False, False, True, True, True, False]
         steps = await lines(Reader(suite, "secretary", Role.SECRETARY), "First steps")
         assert ["seen only by" in step for step in steps] == [n == 3 for n in range(6)]
         await officer.api.put("/v1/association", {"name_zh": "示例协会"})
         await officer.api.post("/v1/officers", {"name": "林晓", "account": "founder"}, 201)
-        await issue_circular(story, kind="all")
+        await issue_circular(scenario, kind="all")
         assert await done(officer) == []
 
-        member = Reader.of_unit(suite, story.units[A])
+        member = Reader.of_unit(suite, scenario.units[A])
         assert await done(member) == [False] * 3
         await follow_links(member)
         assert "<details><summary>Get only some" in await member.html("/webhook-endpoints?do=new")
         invited = {"kind": "entrusted", "name": "李敏", "scopes": ["all"]}
-        await member.api.post(f"/v1/members/{story.units[A]}/invitations", invited, expect=201)
+        await member.api.post(f"/v1/members/{scenario.units[A]}/invitations", invited, expect=201)
         assert await done(member) == [True, False, False]
         assert "<svg" in await Reader(suite).html("/")
         assert "<svg" not in await member.html("/")
@@ -105,37 +105,37 @@ async def test_an_association_and_its_members_are_led_through_their_first_steps(
 
 async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> None:
     await with_convention(suite)
-    async with association(suite, 3) as story:
-        unit = Reader.of_unit(suite, story.units[B])
+    async with association(suite, 3) as scenario:
+        unit = Reader.of_unit(suite, scenario.units[B])
         officer = Reader(suite, "had no part", Role.CASE_OFFICER)
         secretary = Reader(suite, "did not propose", Role.SECRETARY)
         authority = Reader(suite, "authority", Role.AUTHORITY)
         change = {"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}
         draft = {"base_version": 1, "changes": [change], "title": {"zh": "修改"}}
-        proposal = await story.holder(Role.SECRETARY).post(
+        proposal = await scenario.holder(Role.SECRETARY).post(
             "/v1/proposals", {**draft, "reasons": {"zh": TEXT}}, expect=201
         )
         assert await lines(unit) == []  # the ballot is not open yet
 
-        decided, unanswered = await story.case(A), await story.case(B)
+        decided, unanswered = await scenario.case(A), await scenario.case(B)
         for case in (decided, unanswered):
-            await story.take(1, case, "investigator")
-            await story.do(story.officer(1), case, "service", text=TEXT)
-        await story.do(story.unit(A), decided, "response", text=TEXT, complete=True)
+            await scenario.take(1, case, "investigator")
+            await scenario.do(scenario.officer(1), case, "service", text=TEXT)
+        await scenario.do(scenario.unit(A), decided, "response", text=TEXT, complete=True)
         assert await about(officer, decided) == []
         found = {"text": TEXT, "findings": [finding(1)], "intended": None}
-        await story.do(story.officer(1), decided, "findings", **found)
+        await scenario.do(scenario.officer(1), decided, "findings", **found)
         assert await about(officer, decided) != []  # the investigator cannot decide
-        await story.do(story.unit(A), decided, "response", text=TEXT, complete=True)
-        await story.take(2, decided, "decider")
-        await story.do(story.officer(2), decided, "decision", text=TEXT, measure=None)
-        await issue_circular(story, kind="all")
-        await story.days(16)
-        for member in await story.public().pages("/v1/members"):
+        await scenario.do(scenario.unit(A), decided, "response", text=TEXT, complete=True)
+        await scenario.take(2, decided, "decider")
+        await scenario.do(scenario.officer(2), decided, "decision", text=TEXT, measure=None)
+        await issue_circular(scenario, kind="all")
+        await scenario.days(16)
+        for member in await scenario.public().pages("/v1/members"):
             voter = Reader.of_unit(suite, member["id"]).api
             await voter.put(f"{path_of(proposal)}/vote", {"choice": "for"})
-        await story.days(65)
-        await story.dispute(A, B)
+        await scenario.days(65)
+        await scenario.dispute(A, B)
 
         *late, running = await lines(unit)
         assert sorted(line.partition(":")[0] for line in late) == ["Acknowledgement", "Response"]
@@ -153,10 +153,10 @@ async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> No
         assert (await unit.api.get("/v1/notifications-agenda"))["items"] == []
         assert (await secretary.api.get("/v1/amendments-agenda"))["items"] == []
 
-        await story.do(story.unit(B), unanswered, "response", text=TEXT)
+        await scenario.do(scenario.unit(B), unanswered, "response", text=TEXT)
         (notice,) = await unit.api.pages("/v1/inbox?unacknowledged=true")
         await unit.api.post(f"{path_of(notice)}/acknowledgement")
-        await story.do(story.officer(2), decided, "publication", text={"zh": TEXT})
+        await scenario.do(scenario.officer(2), decided, "publication", text={"zh": TEXT})
         assert await lines(unit) == [running]
         assert await about(officer, decided) == await about(authority, decided) == []
         assert await lines(secretary) == []
@@ -164,80 +164,80 @@ async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> No
 
 async def test_many_missed_duties_do_not_crowd_out_a_running_one(suite: Suite) -> None:
     await with_convention(suite)
-    async with association(suite, 1) as story:
+    async with association(suite, 1) as scenario:
         for _ in range(MOST_DUTIES):
-            await issue_circular(story, kind="members", members=[story.units[A]])
-        await story.days(16)
-        await issue_circular(story, kind="members", members=[story.units[A]])
-        found = await lines(Reader.of_unit(suite, story.units[A]))
+            await issue_circular(scenario, kind="members", members=[scenario.units[A]])
+        await scenario.days(16)
+        await issue_circular(scenario, kind="members", members=[scenario.units[A]])
+        found = await lines(Reader.of_unit(suite, scenario.units[A]))
         late = ["Overdue" in line for line in found if line.startswith("Acknowledgement")]
         assert late == [True] * MOST_DUTIES + [False]
 
 
 async def test_a_party_reads_whose_turn_it_is_and_has_a_duty_only_in_its_own(suite: Suite) -> None:
     await with_convention(suite)
-    async with association(suite, 3) as story:
-        first, second = (Reader.of_unit(suite, story.units[place]) for place in (A, B))
-        dispute, _ = await story.dispute(A, B), await story.dispute(C, B)
+    async with association(suite, 3) as scenario:
+        first, second = (Reader.of_unit(suite, scenario.units[place]) for place in (A, B))
+        dispute, _ = await scenario.dispute(A, B), await scenario.dispute(C, B)
         page = page_of(dispute)
         assert [len(await about(party, dispute)) for party in (first, second)] == [0, 1]
 
-        said = await second.done(page, f"POST {page[1:]}/response", text=TEXT)
-        assert said.count("Answer to the dispute") == 1  # and not that of the other dispute
-        assert re.search(r"Who: the other side · by \d+ \w+ \d+ · then the dispute ends", said)
-        assert "You can do so several times" not in said
+        text = await second.done(page, f"POST {page[1:]}/response", text=TEXT)
+        assert text.count("Answer to the dispute") == 1  # and not that of the other dispute
+        assert re.search(r"Who: the other side · by \d+ \w+ \d+ · then the dispute ends", text)
+        assert "You can do so several times" not in text
         assert [len(await about(party, dispute)) for party in (first, second)] == [1, 0]
 
-        await story.do(story.unit(A), dispute, "mediation-consent")
-        said = await second.done(page, f"POST {page[1:]}/mediation-consent")
-        assert "Next: Mediation · Who: a mediator (nobody has it yet) · by " in said
+        await scenario.do(scenario.unit(A), dispute, "mediation-consent")
+        text = await second.done(page, f"POST {page[1:]}/mediation-consent")
+        assert "Next: Mediation · Who: a mediator (nobody has it yet) · by " in text
         assert await about(first, dispute) == await about(second, dispute) == []
-        await story.do(story.mediator(), dispute, "assignment", **NO_CONFLICT)
+        await scenario.do(scenario.mediator(), dispute, "assignment", **NO_CONFLICT)
         assert [len(await about(party, dispute)) for party in (first, second)] == [1, 1]
 
-        await story.do(story.mediator(), dispute, "offer", text=TEXT)
+        await scenario.do(scenario.mediator(), dispute, "offer", text=TEXT)
         offer = (await first.api.pages(f"{path_of(dispute)}/docket"))[-1]["number"]
-        said = await first.done(page, f"POST {page[1:]}/acceptance", offer=offer)
-        assert "Next: Mediation · Who: the other side" in said
+        text = await first.done(page, f"POST {page[1:]}/acceptance", offer=offer)
+        assert "Next: Mediation · Who: the other side" in text
         assert [len(await about(party, dispute)) for party in (first, second)] == [0, 1]
-        await story.do(story.unit(B), dispute, "response", text=TEXT)
+        await scenario.do(scenario.unit(B), dispute, "response", text=TEXT)
         assert await about(first, dispute) == []
 
-        said = await first.done("/petitions", "POST petitions", title="建议", text=TEXT)
-        assert "Status now: submitted. Next: Answer a member · Who: a secretary" in said
+        text = await first.done("/petitions", "POST petitions", title="建议", text=TEXT)
+        assert "Status now: submitted. Next: Answer a member · Who: a secretary" in text
 
 
 async def test_a_person_sees_the_duties_of_all_units_and_acts_for_the_right_one(
     suite: Suite,
 ) -> None:
     await with_convention(suite)
-    async with association(suite, MOST_UNITS + 1) as story:
-        counsel = Reader(suite, "counsel", member=story.units[A])
+    async with association(suite, MOST_UNITS + 1) as scenario:
+        counsel = Reader(suite, "counsel", member=scenario.units[A])
 
         async def entrust(place: int) -> None:
             mandate = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "counsel"}}
-            path = f"/v1/members/{story.units[place]}/representatives"
-            await story.unit(place).post(path, {**mandate, "scopes": ["all"]}, expect=201)
+            path = f"/v1/members/{scenario.units[place]}/representatives"
+            await scenario.unit(place).post(path, {**mandate, "scopes": ["all"]}, expect=201)
 
         for place in (A, B):
             await entrust(place)
-        dispute = await story.dispute(C, B)
+        dispute = await scenario.dispute(C, B)
         (line,) = await eventually(lambda: about(counsel, dispute))
-        unit = await story.public().get(f"/v1/members/{story.units[B]}")
+        unit = await scenario.public().get(f"/v1/members/{scenario.units[B]}")
         assert line.endswith(f"for {unit['legal_name_en']}")
         button = r'<form method="post" action="([^"]+)"><button name="act_for" value="(\w+)"'
         ((action, member),) = re.findall(button, await counsel.html("/"))
         switched = await counsel.send(f"/{action}", "", act_for=member)
         assert switched.headers["location"] == f"/en{page_of(dispute)}"
-        assert switched.cookies[MEMBER] == story.units[B]
+        assert switched.cookies[MEMBER] == scenario.units[B]
 
         assert unit["legal_name_en"] not in (await counsel.get("/en/log")).text
-        assert f'name="acting_for" value="{story.units[A]}"' in await counsel.html(
+        assert f'name="acting_for" value="{scenario.units[A]}"' in await counsel.html(
             "/petitions?do=new"
         )
-        as_other = Reader(suite, "counsel", member=story.units[B])
+        as_other = Reader(suite, "counsel", member=scenario.units[B])
         assert f"For <b>{unit['legal_name_en']}</b>" in (await as_other.get("/en/log")).text
-        petition = {"acting_for": story.units[A], "title": "建议", "text": TEXT}
+        petition = {"acting_for": scenario.units[A], "title": "建议", "text": TEXT}
         kept = await as_other.send("/petitions", "POST petitions", **petition)
         assert (kept.status_code, await as_other.api.pages("/v1/petitions")) == (409, [])
         assert all(text in kept.text for text in (*petition.values(), "changed for whom you act"))
@@ -267,8 +267,8 @@ async def home_without(suite: Suite, unit: str, paths: str) -> str:
 
 async def test_a_service_that_is_away_hides_only_its_own_duties(suite: Suite) -> None:
     await with_convention(suite)
-    async with association(suite, 2) as story:
-        dispute, unit = await story.dispute(A, B), story.units[B]
+    async with association(suite, 2) as scenario:
+        dispute, unit = await scenario.dispute(A, B), scenario.units[B]
         for paths in ("convention|rulebook|amendments", "register|member|mandates|applications"):
             page = await home_without(suite, unit, paths)
             assert short_id(dispute["id"]) in page
@@ -281,17 +281,17 @@ async def test_the_page_after_sending_a_circular_or_a_reminder_names_the_deadlin
     suite: Suite,
 ) -> None:
     await with_convention(suite)
-    async with association(suite, 2) as story:
+    async with association(suite, 2) as scenario:
         secretary = Reader(suite, "dev:secretary", Role.SECRETARY)
         year = int((await secretary.api.get("/v1/amendments-agenda"))["until"][:4])
         draft = {
             "category": "regulation",
             "title": {"zh": "请执行。"},
             "body": {"zh": "请执行。"},
-            "audience": {"kind": "members", "members": story.units},
+            "audience": {"kind": "members", "members": scenario.units},
             "acknowledge_by": f"{year + 1}-01-01",
         }
         circular = page_of(await secretary.api.post("/v1/circulars", draft, expect=201))
         for action in ("issue", "reminder"):
-            said = await secretary.done(circular, f"POST {circular[1:]}/{action}", etag="*")
-            assert f"1 January {year + 1}" in said
+            text = await secretary.done(circular, f"POST {circular[1:]}/{action}", etag="*")
+            assert f"1 January {year + 1}" in text

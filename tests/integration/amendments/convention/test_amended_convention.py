@@ -16,7 +16,15 @@ from services.portal.app import Portal
 from services.portal.sign_in import MEMBER, TOKEN, SignIn
 from shared.contracts.amendments import ConventionDescribed
 from tests.support import proposal_requests as ballots
-from tests.support.case_stages import REPORTED, RESULT, SAID, an_inspection, decided, do, officer
+from tests.support.case_stages import (
+    REPORTED,
+    RESULT,
+    STATEMENT,
+    an_inspection,
+    decided,
+    do,
+    officer,
+)
 from tests.support.documented import document_of
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.suite import code_of
@@ -78,7 +86,7 @@ async def amend(world: World, *changes: Json, days: int = 1, **draft: Any) -> tu
 
 async def accuse(world: World, provision: str, first: date, last: date) -> httpx.Response:
     alleged = {"provision": provision, "facts": "事实。", "from_on": str(first), "to_on": str(last)}
-    body = {**SAID, "respondent": world.other, "allegations": [alleged]}
+    body = {**STATEMENT, "respondent": world.other, "allegations": [alleged]}
     return await world.as_(Who.CASE_OFFICER).ask("POST", "/v1/violation-cases", body)
 
 
@@ -90,7 +98,7 @@ async def alleged(world: World, provision: str, first: date, last: date) -> list
 
 
 async def inspect(world: World, provision: str) -> httpx.Response:
-    body = {**SAID, "provisions": [provision], "audience": {"kind": "all"}}
+    body = {**STATEMENT, "provisions": [provision], "audience": {"kind": "all"}}
     return await world.as_(Who.CASE_OFFICER).ask("POST", "/v1/inspections", body)
 
 
@@ -174,12 +182,12 @@ async def test_versions_that_the_first_releases_published_come_right(world: Worl
     """Those releases sent no description and set no reminder. Nobody gets a notice twice."""
     _, day = await amend(world, change("repeal", "art_14"), days=2)
     published = await notices(world, "convention.promulgated")
-    async with world.database("cases").begin() as work:
-        await work.run(text("UPDATE convention_versions SET repealed = '{}'"))
-    async with world.database("amendments").begin() as work:
-        await work.run(text("UPDATE versions SET remind_at = NULL"))
+    async with world.database("cases").begin() as tx:
+        await tx.run(text("UPDATE convention_versions SET repealed = '{}'"))
+    async with world.database("amendments").begin() as tx:
+        await tx.run(text("UPDATE versions SET remind_at = NULL"))
         forget = text("UPDATE outgoing_events SET type = 'x' WHERE type = :type")
-        await work.run(forget, type=ConventionDescribed.type)
+        await tx.run(forget, type=ConventionDescribed.type)
     begun = await notices(world, "convention.came_into_force")
     await world.pass_time(timedelta(seconds=1))
     await world.pass_time(3 * DAY)

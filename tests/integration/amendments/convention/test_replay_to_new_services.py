@@ -33,14 +33,14 @@ async def delete_old_events(database: Database) -> None:
     """Wait until all events are published, then delete those that are not retained, as if they were old."""
 
     async def is_published() -> bool:
-        async with database.begin() as work:
+        async with database.begin() as tx:
             waiting = "SELECT count(*) = 0 FROM outgoing_events WHERE published_at IS NULL"
-            return bool(await work.value(text(waiting)))
+            return bool(await tx.value(text(waiting)))
 
     await eventually(is_published)
-    async with database.begin() as work:
-        await work.run(text("UPDATE outgoing_events SET published_at = '2000-01-01'"))
-        await delete_old_rows(work)
+    async with database.begin() as tx:
+        await tx.run(text("UPDATE outgoing_events SET published_at = '2000-01-01'"))
+        await delete_old_rows(tx)
 
 
 async def test_a_service_that_is_installed_later_receives_all_versions_and_the_rulebook(
@@ -53,8 +53,8 @@ async def test_a_service_that_is_installed_later_receives_all_versions_and_the_r
     later = cases(CasesSettings(database_url=SecretStr(url)), SUITE)
     bus = MemoryBus()
     async with running(replace(service, suite=ALONE), bus) as app:
-        async with app.database.begin() as work:
-            office = Office(app, service, work.now)
+        async with app.database.begin() as tx:
+            office = Office(app, service, tx.now)
         await office.secretary.post(IMPORTS, an_import(), expect=201)
         await office.members(1)
         draft = a_draft("art_27", rule_changes=[ADOPTION, INITIATIVE])
@@ -63,9 +63,9 @@ async def test_a_service_that_is_installed_later_receives_all_versions_and_the_r
         async with running(later, bus) as newcomer:
 
             async def knows_both() -> bool:
-                async with newcomer.database.begin() as work:
-                    versions = [v.number for v in await convention_in_versions(work)]
-                    rulebook = await newest_rulebook(work)
+                async with newcomer.database.begin() as tx:
+                    versions = [v.number for v in await convention_in_versions(tx)]
+                    rulebook = await newest_rulebook(tx)
                 return versions == [1, 2] and rulebook.ratio("amendment.adoption") == Ratio(3, 4)
 
             await eventually(knows_both)

@@ -46,7 +46,7 @@ async def test_a_dry_run_reports_all_faults_and_imports_nothing(empty: Office) -
     refused = await empty.secretary.ask("POST", f"{IMPORTS}?dry_run=true", an_import(text=broken))
     assert code_of(refused) == (422, "published_text_unreadable")
     lines = page.split("\n")
-    found = {lines[fault["line"] - 1][:3] for fault in refused.json()["errors"]}
+    found = {lines[error["line"] - 1][:3] for error in refused.json()["errors"]}
     assert {"第三条", "（三）"} <= found
     tried = await empty.secretary.post(f"{IMPORTS}?dry_run=true", an_import(), expect=201)
     assert (tried["articles"], tried["not_translated"]) == (31, ["art_9_2"])
@@ -282,20 +282,20 @@ async def test_the_organ_can_change_house_rules_but_no_rules_that_protect_member
 ) -> None:
     """For example, an interpretation can set the term for answers to an inspection (Art. 30)."""
     rule = {"key": "inspection.answer_term", "value": {"months": 0, "days": 35}}
-    said = {**MEANING, "provision_id": "art_19", "rule_changes": [rule]}
-    await by_two(office, "/v1/interpretations", said)
+    text = {**MEANING, "provision_id": "art_19", "rule_changes": [rule]}
+    await by_two(office, "/v1/interpretations", text)
     rulebook = await office.public.get("/v1/rulebook")
     (entry,) = (e for e in rulebook["entries"] if e["key"] == "inspection.answer_term")
     assert entry["value"] == {"months": 0, "days": 35}
     short = {"key": "violation.response_term", "value": {"months": 0, "days": 1}}
-    too_short = {**said, "rule_changes": [rule, short]}
+    too_short = {**text, "rule_changes": [rule, short]}
     refused = await office.secretary.post("/v1/interpretations", too_short, expect=422)
     assert (refused["code"], refused["shortest_days"]) == ("term_too_short", 7)
     assert refused["errors"][0]["pointer"] == "/rule_changes/1/value"
     (shown,) = (e for e in rulebook["entries"] if e["key"] == short["key"])
     assert shown["shortest_days"] == 7
     rule["key"] = "ballot.voting_term"
-    refused = await office.secretary.ask("POST", "/v1/interpretations", said)
+    refused = await office.secretary.ask("POST", "/v1/interpretations", text)
     assert (code_of(refused), refused.json()["reason"]) == (
         (422, "changes_not_applicable"),
         "given by members",
@@ -309,8 +309,8 @@ async def test_terms_end_on_working_days_if_the_organ_takes_on_the_days_off_of_c
     await office.at("2027-01-22T12:00:00+08:00")
     before = await office.secretary.post("/v1/proposals", a_draft("art_5"), expect=201)
     rule = {"key": "holidays.CN", "value": {"months": 0, "days": 1}}
-    said = {**MEANING, "provision_id": "art_22", "rule_changes": [rule]}
-    await by_two(office, "/v1/interpretations", said)
+    text = {**MEANING, "provision_id": "art_22", "rule_changes": [rule]}
+    await by_two(office, "/v1/interpretations", text)
     await office.at("2027-01-23T12:00:00+08:00")
     after = await office.secretary.post("/v1/proposals", a_draft("art_6"), expect=201)
     agenda = await office.secretary.get("/v1/amendments-agenda")

@@ -102,8 +102,8 @@ async def lived(postgres: TestPostgres, rule: Json | None, question: Json | None
     """An association that has lived with ``rule``. Returns its life, and the answer to ``question`` about it."""
     service = await migrated(postgres, amendments, AmendmentsSettings)
     async with running(service, MemoryBus(), parts={Part.API}) as app:
-        async with app.database.begin() as work:
-            office = Office(app, service, work.now)
+        async with app.database.begin() as tx:
+            office = Office(app, service, tx.now)
         rules = [{**rule, "article": "27"}] if rule else []
         await office.secretary.post(
             "/v1/convention/imports", an_import(rule_changes=rules), expect=201

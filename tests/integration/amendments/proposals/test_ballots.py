@@ -61,7 +61,7 @@ async def test_a_ballot_is_counted_without_any_other_service(office: Office) -> 
     decided = await office.read(ballot)
     assert decided["status"] == "adopted"
     record = await office.public.get(f"{path_of(ballot)}/record")
-    assert recounted(record, receipts=[first, second], seal=decided["seal"]).faults == []
+    assert recounted(record, receipts=[first, second], seal=decided["seal"]).errors == []
     (announced,) = await office.announced("amendments.proposal.decided.v1")
     assert (announced["seal"], announced["consenting"]) == (decided["seal"], 3)
     assert announced["record_url"] == f"{path_of(ballot)}/record"
@@ -127,12 +127,12 @@ async def test_supporters_and_votes_are_not_counted_while_the_roster_is_rebuilt(
     units = await office.members(30)
     ballot = await office.open()
     proposal = await office.propose(office.as_member(units[0]), a_draft("art_6"))
-    async with office.database.begin() as work:
-        await start_over(work)
+    async with office.database.begin() as tx:
+        await start_over(tx)
     partial = office.register.changes[:10]
-    async with office.database.begin() as work:
-        for reaction in office.service.reactions[type(partial[0])]:
-            await reaction.handle(work, partial)
+    async with office.database.begin() as tx:
+        for handle in office.service.handlers[type(partial[0])]:
+            await handle.handle(tx, partial)
     await office.as_member(units[1]).ask("PUT", f"{path_of(proposal)}/supports", expect=200)
     assert (await office.read(proposal))["status"] == "gathering"
     assert code_of(await office.vote(ballot, units[0])) == (409, "roster_not_ready")

@@ -23,8 +23,8 @@ async def words(office: Office, id: str = "art_5") -> str:
 
 
 async def today(office: Office) -> date:
-    async with office.database.begin() as work:
-        return work.today
+    async with office.database.begin() as tx:
+        return tx.today
 
 
 async def ask(office: Office, draft: Json, **count: Any) -> httpx.Response:
@@ -176,16 +176,16 @@ async def test_the_second_officer_agrees_only_to_the_words_that_were_shown(offic
 
 
 async def test_an_interpretation_ends_imports_unless_it_sets_house_rules(office: Office) -> None:
-    said = {"provision_id": "art_19", "text": {"zh": "三十五日。"}, "reasons": {"zh": "过短。"}}
+    text = {"provision_id": "art_19", "text": {"zh": "三十五日。"}, "reasons": {"zh": "过短。"}}
     rule = {"key": "inspection.answer_term", "value": {"days": 35}}
     asked = await office.secretary.ask(
-        "POST", "/v1/interpretations", {**said, "rule_changes": [rule]}
+        "POST", "/v1/interpretations", {**text, "rule_changes": [rule]}
     )
     await office.second_secretary.ask("POST", f"{path_of(asked.json())}/agreement")
     await office.secretary.post(f"{CONVENTION}/imports", an_import(), expect=201)
     entries = (await office.public.get("/v1/rulebook"))["entries"]
     assert next(one["value"]["days"] for one in entries if one["key"] == rule["key"]) == 35
-    await office.secretary.post("/v1/interpretations", said, expect=201)
+    await office.secretary.post("/v1/interpretations", text, expect=201)
     refused = (await office.secretary.ask("POST", f"{CONVENTION}/imports", an_import())).json()
     assert refused["code"] == "convention_in_use"
     assert "misprint" in refused["detail"]

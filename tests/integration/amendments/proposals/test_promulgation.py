@@ -75,8 +75,8 @@ async def test_an_amendment_waits_for_an_open_rival_and_no_new_one_opens(office:
 async def test_the_last_day_moves_behind_a_rival_whose_ballot_is_extended(office: Office) -> None:
     await office.members(3)
     first, rival = await voted(office, (a_draft(zh="先。"), 2), (a_draft(zh="后。"), 1))
-    async with office.database.begin() as work:
-        await work.run(
+    async with office.database.begin() as tx:
+        await tx.run(
             "UPDATE proposals SET due_at = due_at + interval '60 days' WHERE id = :id",
             id=rival["id"],
         )
@@ -142,8 +142,8 @@ async def test_an_urgent_amendment_begins_before_a_later_one_and_both_count(offi
 async def test_what_an_earlier_release_left_unpublished_gets_a_new_term(office: Office) -> None:
     await office.members(1)
     adopted = await office.adopt()
-    async with office.database.begin() as work:
-        await work.run("UPDATE proposals SET due_at = NULL, remind_at = NULL")
+    async with office.database.begin() as tx:
+        await tx.run("UPDATE proposals SET due_at = NULL, remind_at = NULL")
     await pass_to(office, f"{in_days(office, 200)}T12:00:00+08:00")
     renewed = await office.read(adopted)
     assert (renewed["status"], renewed["promulgate_by"] >= in_days(office, 30)) == ("adopted", True)

@@ -223,8 +223,8 @@ async def test_an_adopted_proposal_still_collides_and_keeps_its_annex(
     assert [item["id"] for item in collisions["items"]] == [late["id"]]
     again = await office.secretary.ask("POST", "/v1/proposals", an_annex())
     assert code_of(again) == (409, "annex_number_taken")
-    async with office.database.begin() as work:
-        assert await proposed_annexes(work) == ["anx_1"]
+    async with office.database.begin() as tx:
+        assert await proposed_annexes(tx) == ["anx_1"]
 
 
 async def test_a_proposal_that_changes_an_article_must_list_its_rules(office: Office) -> None:

@@ -54,4 +54,4 @@ async def test_each_unit_on_the_roll_counts_once_with_its_last_vote(
     )
     assert decided["status"] == ("adopted" if votes["for"] >= 6 else "rejected")
     record = await office.public.get(f"{path_of(ballot)}/record")
-    assert recounted(record, receipts=receipts, seal=decided["seal"]).faults == []
+    assert recounted(record, receipts=receipts, seal=decided["seal"]).errors == []

@@ -74,7 +74,7 @@ async def test_simultaneous_votes_at_several_replicas_form_one_hash_chain(
     )
     assert {answer.status_code for answer in answers} == {200}
     record = await record_of(office, ballot)
-    assert recounted(record, receipts=[answer.json() for answer in answers]).faults == []
+    assert recounted(record, receipts=[answer.json() for answer in answers]).errors == []
     assert all(a["choice"] != b["choice"] for a, b in pairwise(record["votes"]))
 
 
@@ -114,7 +114,7 @@ async def test_a_vote_near_the_close_is_either_refused_or_in_the_record(
     is_over.set()
     assert sum([await task for task in counting]) == 1
     record = await office.public.get(f"{path_of(ballot)}/record")
-    assert recounted(record, receipts=receipts).faults == []
+    assert recounted(record, receipts=receipts).errors == []
     assert {vote["leaf"] for vote in record["votes"]} == {receipt["leaf"] for receipt in receipts}
 
 
@@ -133,7 +133,7 @@ async def test_a_cancelled_request_does_not_affect_other_votes_of_the_same_batch
         gone.cancel()
     answers = await asyncio.gather(*waiting, return_exceptions=True)
     assert all(isinstance(answer, Receipt) for answer in answers[1::2])
-    assert recounted(await record_of(office, ballot)).faults == []
+    assert recounted(await record_of(office, ballot)).errors == []
 
 
 async def test_a_mandate_must_be_valid_when_the_vote_is_cast(office: Office) -> None:
@@ -186,4 +186,4 @@ async def test_after_a_clock_is_set_back_a_vote_gets_the_instant_of_the_previous
     await office.at(opened_at + timedelta(days=1))
     second = (await office.vote(ballot, units[1])).json()
     assert first["acted_at"] == second["acted_at"]
-    assert recounted(await record_of(office, ballot)).faults == []
+    assert recounted(await record_of(office, ballot)).errors == []

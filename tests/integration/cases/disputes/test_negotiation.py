@@ -11,7 +11,7 @@ from shared.kernel.actor import Role
 from tests.support.case_office import CaseOffice
 
 A, B = range(2)
-SAID = {"text": "说明。"}
+STATEMENT = {"text": "说明。"}
 
 
 class Dispute:
@@ -37,7 +37,7 @@ class Dispute:
     async def extension(self, days: int, rule: str = "answer") -> dict[str, str]:
         """The request to move the last day by ``days``."""
         until = await self.due_on() + timedelta(days=days)
-        return {**SAID, "deadline": f"dispute.{rule}_term", "until": until.isoformat()}
+        return {**STATEMENT, "deadline": f"dispute.{rule}_term", "until": until.isoformat()}
 
 
 @pytest.fixture
@@ -65,7 +65,7 @@ async def test_a_party_answers_with_a_document_and_refuses_what_it_does_not_want
     assert (entry["text"], entry["documents"][0]["title"]) == ("已有合同。", "合同")
     assert (await a.ask("GET", f"/v1/documents/{document['id']}")).content == b"%PDF-1.7 contract"
 
-    offer = {"offer": (await dispute.do(a, "offer", SAID))["version"]}
+    offer = {"offer": (await dispute.do(a, "offer", STATEMENT))["version"]}
     await dispute.do(b, "offer-refusal", {**offer, "text": "金额过高。"})
     for action in ("acceptance", "offer-refusal"):
         refused = await dispute.do(b, action, offer, expect=409)
@@ -83,9 +83,9 @@ async def test_one_party_alone_cannot_move_the_last_day(dispute: Dispute) -> Non
     first = await dispute.due_on()
     await dispute.do(dispute.a, "extension", await dispute.extension(40))
     await dispute.office.days(3)
-    await dispute.do(dispute.a, "offer", SAID)
+    await dispute.do(dispute.a, "offer", STATEMENT)
     assert await dispute.due_on() == first
-    await dispute.do(dispute.b, "response", SAID)
+    await dispute.do(dispute.b, "response", STATEMENT)
     assert await dispute.due_on() == first + timedelta(days=3)
     await dispute.do(dispute.b, "extension", await dispute.extension(20))
     assert await dispute.due_on() == first + timedelta(days=23)

@@ -4,7 +4,7 @@ import pytest
 
 from deploy.demo.association import NO_CONFLICT, TEXT
 from deploy.demo.caller import path_of
-from services.cases.reactions import when_register_changed
+from services.cases.handlers import when_register_changed
 from shared.kernel.actor import Role, Scope, Subject
 from shared.kernel.ids import new_id
 from tests.integration.cases.docket.test_approval_notices import emails, notices
@@ -28,8 +28,8 @@ async def tasks(caller, rule: str) -> list[bool]:
 
 async def appoint(office: CaseOffice, place: int, sub: str) -> None:
     office.register.appoint(office.units[place], Subject(ISSUER, sub), Scope.CASES)
-    async with office.database.begin() as work:
-        await when_register_changed(work, office.register.changes[-1:])
+    async with office.database.begin() as tx:
+        await when_register_changed(tx, office.register.changes[-1:])
 
 
 async def test_a_submission_in_a_suspended_case_is_a_task_until_an_officer_reacts(
@@ -103,7 +103,7 @@ async def test_an_ending_that_a_matter_refuses_becomes_an_event_that_operators_c
 ) -> None:
     office.register.end(office.units[C], case=new_id("cas"))
     ending = office.register.changes[-1]
-    async with office.database.begin() as work:
-        await when_register_changed(work, [ending])
+    async with office.database.begin() as tx:
+        await when_register_changed(tx, [ending])
     (refused,) = await office.announced("cases.register_change.refused.v1")
     assert refused["ground_case_id"] == ending.ground_case_id

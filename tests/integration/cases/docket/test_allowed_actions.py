@@ -8,7 +8,7 @@ from deploy.demo.association import CONDUCT, NO_CONFLICT
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
-from tests.support.a_case import DECISION, FINDINGS, HEARD, LATEST, SAID, C, Case
+from tests.support.a_case import DECISION, FINDINGS, HEARD, LATEST, STATEMENT, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 
@@ -38,13 +38,13 @@ async def test_a_case_offers_each_act_only_while_it_has_an_object(office: CaseOf
     assert await steps(case.unit, case.path) == asks
 
     until = date.fromisoformat((await case.term("response"))[0]) + timedelta(days=5)
-    term = {**SAID, "deadline": "violation.response_term"}
+    term = {**STATEMENT, "deadline": "violation.response_term"}
     await case.do(case.unit, "extension-request", {**term, "until": str(until)})
     assert await of_officer(1) == (None, {"extension-refusal"})
     await case.as_officer(1, "extension-refusal", term)
     assert await of_officer(1) == (None, set())
 
-    about = {**SAID, "capacity": "investigator"}
+    about = {**STATEMENT, "capacity": "investigator"}
     await case.do(case.unit, "challenge", about)
     assert await of_officer(3) == ("assignment", {"assignment", "rejection"})
     await case.take(3, "investigator")
@@ -118,14 +118,14 @@ async def test_a_party_keeps_its_turn_until_it_has_done_what_the_dispute_waits_f
 
     (term,) = (await office.unit(B).get(path))["deadlines"]
     until = date.fromisoformat(term["due_on"]) + timedelta(days=5)
-    later = {**SAID, "deadline": term["rule"], "until": str(until)}
+    later = {**STATEMENT, "deadline": term["rule"], "until": str(until)}
     await office.unit(B).post(f"{path}/extension", later)
     assert [await turn(A), await turn(B)] == [(None, "other_party"), ("response", None)]
 
-    offer = {"offer": (await office.unit(A).post(f"{path}/offer", SAID))["version"]}
+    offer = {"offer": (await office.unit(A).post(f"{path}/offer", STATEMENT))["version"]}
     await office.unit(B).post(f"{path}/acceptance", offer)
     assert await turn(B) == (None, "other_party")
-    await office.unit(C).post(f"{path}/withdrawal", SAID, headers=LATEST)
+    await office.unit(C).post(f"{path}/withdrawal", STATEMENT, headers=LATEST)
     assert await turn(B) == ("acceptance", None)
     assert (await office.unit(B).post(f"{path}/acceptance", offer))["status"] == "settled"
 
@@ -136,7 +136,7 @@ async def test_who_served_a_joined_case_is_not_asked_to_decide(office: CaseOffic
     await joined.as_officer(3, "service")
     await case.take(1, "investigator")
     await case.as_officer(1, "service")
-    await joined.as_officer(3, "joining", {**SAID, "case_id": case.id})
+    await joined.as_officer(3, "joining", {**STATEMENT, "case_id": case.id})
     await case.do(case.unit, "response", HEARD)
     await case.as_officer(1, "findings", FINDINGS)
     assert [(await steps(office.officer(n), case.path))[0] for n in (2, 3)] == ["assignment", None]
@@ -144,14 +144,14 @@ async def test_who_served_a_joined_case_is_not_asked_to_decide(office: CaseOffic
 
 async def test_a_second_refusal_leaves_no_objection_and_no_term_for_one(office: CaseOffice) -> None:
     conduct = {**CONDUCT, "citation": "第十三条"}
-    told = {**SAID, "respondent": office.units[C], "allegations": [conduct]}
+    told = {**STATEMENT, "respondent": office.units[C], "allegations": [conduct]}
     path = f"/v1/reports/{(await office.unit(A).post('/v1/reports', told, expect=201))['id']}"
-    await office.officer(1).post(f"{path}/question", SAID)
+    await office.officer(1).post(f"{path}/question", STATEMENT)
     assert (await steps(office.unit(A), path))[0] == "response"
-    await office.officer(1).post(f"{path}/refusal", SAID, headers=LATEST)
+    await office.officer(1).post(f"{path}/refusal", STATEMENT, headers=LATEST)
     assert await steps(office.unit(A), path) == (None, {"objection"})
-    await office.unit(A).post(f"{path}/objection", SAID)
-    await office.officer(2).post(f"{path}/refusal", SAID, headers=LATEST)
+    await office.unit(A).post(f"{path}/objection", STATEMENT)
+    await office.officer(2).post(f"{path}/refusal", STATEMENT, headers=LATEST)
     report = await office.unit(A).get(path)
     assert report["allowed_actions"] == []
     assert "running" not in [term["status"] for term in report["deadlines"]]

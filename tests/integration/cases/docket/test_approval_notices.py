@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from shared.contracts.cases import OfficerAddressed, OfficersAlerted
-from shared.db.rulebooks import keep_rulebook
+from shared.db.rulebooks import save_rulebook_copy
 from shared.kernel.actor import Role
 from tests.integration.cases.docket.test_approvals import HARSH, MILD, shown
 from tests.integration.membership.test_event_handlers import one_is_enough
@@ -20,8 +20,8 @@ REASON = {"reason": "含第三人信息。"}
 
 
 async def without_two_person_rule(office: CaseOffice) -> None:
-    async with office.database.begin() as work:
-        await keep_rulebook(work, one_is_enough(work.now))
+    async with office.database.begin() as tx:
+        await save_rulebook_copy(tx, one_is_enough(tx.now))
 
 
 async def with_evidence(office: CaseOffice) -> tuple[Case, str]:

@@ -6,14 +6,14 @@ import pytest
 
 from services.cases.results.domain import NOT_AGREED
 from shared.kernel.actor import Role
-from tests.support.a_case import HEARD, SAID, C, Case
+from tests.support.a_case import HEARD, STATEMENT, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 
 pytestmark = pytest.mark.slow
 
 HARSH, MILD = {"text": {"zh": "情节特别严重。"}}, {"text": {"zh": "已整改。", "en": "Mended."}}
-REASONS = {"text": {"zh": SAID["text"]}}
+REASONS = {"text": {"zh": STATEMENT["text"]}}
 LEFT_OUT = [{"what": "更多劣迹", "why": "另案处理"}]
 
 
@@ -47,7 +47,7 @@ async def test_members_read_the_words_of_the_decider_or_of_two_officers(office: 
     await case.as_officer(1, "addendum", {**REASONS, "summary": HARSH["text"]})
     assert await shown(office) == (MILD["text"]["zh"], 3)
     await case.as_officer(1, "addendum", REASONS)
-    assert await shown(office) == (SAID["text"], 4)
+    assert await shown(office) == (STATEMENT["text"], 4)
 
 
 async def test_words_for_an_earlier_ruling_do_not_count(office: CaseOffice) -> None:
@@ -56,7 +56,7 @@ async def test_words_for_an_earlier_ruling_do_not_count(office: CaseOffice) -> N
     await case.as_officer(2, "publication", HARSH)
     await case.do(case.unit, "reconsideration-request", HEARD)
     await case.take(3, "reviewer")
-    await case.as_officer(3, "reconsideration", {**SAID, "outcome": "annulled"})
+    await case.as_officer(3, "reconsideration", {**STATEMENT, "outcome": "annulled"})
     await case.as_officer(1, "publication", HARSH)
     assert await shown(office) == (NOT_AGREED.text.zh, 2)
 
@@ -66,7 +66,9 @@ async def test_the_forms_begin_with_the_words_to_stand_by(
 ) -> None:
     case, officer = await Case.opened(office), ("officer 4", Role.CASE_OFFICER)
     await case.decide("circular")
-    assert f">{SAID['text']}</textarea>" in await pages.open(officer, f"{case.path}?do=publication")
+    assert f">{STATEMENT['text']}</textarea>" in await pages.open(
+        officer, f"{case.path}?do=publication"
+    )
     await case.as_officer(1, "publication", {**MILD, "redactions": LEFT_OUT})
     assert "wait for a second officer" in await pages.open(officer, case.path)
     form = await pages.open(officer, f"{case.path}?do=addendum")
@@ -109,7 +111,9 @@ async def test_an_erasure_does_not_give_a_hidden_entry_away(office: CaseOffice) 
     case = await Case.opened(office)
     await case.serve()
     own = await office.officer(1).post("/v1/documents", content=b"1", expect=201)
-    await case.as_officer(1, "note", {**SAID, "documents": [{"id": own["id"], "title": "公函"}]})
+    await case.as_officer(
+        1, "note", {**STATEMENT, "documents": [{"id": own["id"], "title": "公函"}]}
+    )
     for officer in (1, 2):
         found = await office.officer(officer).post(
             f"/v1/documents/{own['id']}/erasure", {"reason": "误传。"}

@@ -9,7 +9,7 @@ from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT
 from services.cases.docket.domain.document import MOST_BYTES
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
-from tests.support.a_case import FINDINGS, HEARD, LATEST, SAID, C, Case
+from tests.support.a_case import FINDINGS, HEARD, LATEST, STATEMENT, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 
@@ -38,7 +38,7 @@ async def test_the_authority_passes_on_a_complaint_and_reads_the_answer(
     assert '"/en/inbox"' not in page  # she has none
     assert '"/en/inbox"' in await pages.open(OFFICER, path)
     assert [report["id"] for report in await authority.pages("/v1/reports")] == [filed["id"]]
-    assert (await authority.post(f"{path}/objection", SAID))["status"] == "contested"
+    assert (await authority.post(f"{path}/objection", STATEMENT))["status"] == "contested"
     await office.app.as_("a colleague", Role.AUTHORITY).get(path, expect=404)
 
 
@@ -62,7 +62,7 @@ async def test_a_report_shows_the_cases_that_it_can_join(
     assert await shown(A, path) == [False, False, False]
     second = await Case.opened(office)
     assert await shown(OFFICER, f"{second.path}?do=joining") == [True, False, False]
-    dead_end = {**SAID, "case_id": ended.id}
+    dead_end = {**STATEMENT, "case_id": ended.id}
     await office.officer().post(f"{path}/joining", dead_end, expect=422, headers=LATEST)
 
 
@@ -90,7 +90,7 @@ async def test_more_time_is_offered_once_in_each_term(office: CaseOffice, pages:
     await case.serve()
     assert await is_offered()
     until = date.fromisoformat((await case.term("response"))[0]) + timedelta(days=5)
-    asked = {**SAID, "deadline": "violation.response_term", "until": str(until)}
+    asked = {**STATEMENT, "deadline": "violation.response_term", "until": str(until)}
     await case.do(case.unit, "extension-request", asked)
     assert not await is_offered()
     refused = await case.do(case.unit, "extension-request", asked, expect=409)
@@ -142,20 +142,22 @@ async def test_a_remedy_is_offered_until_the_end_of_its_last_day(
     await case.publish()
     filed = await office.unit(A).post("/v1/reports", a_report(office), expect=201)
     report = f"/v1/reports/{filed['id']}"
-    await office.officer().post(f"{report}/refusal", SAID, headers=LATEST)
+    await office.officer().post(f"{report}/refusal", STATEMENT, headers=LATEST)
     remedies = []
     for unit, path, action in ((C, case.path, "reconsideration-request"), (A, report, "objection")):
         terms = (await office.unit(unit).get(path))["deadlines"]
         (last,) = (term["due_on"] for term in terms if term["status"] == "running")
         remedies.append((date.fromisoformat(last), unit, path, action))
     for last, unit, path, action in sorted(remedies):
-        async with office.database.begin() as work:
-            left = last - work.today
+        async with office.database.begin() as tx:
+            left = last - tx.today
         await office.execute(LATER % left.days)
         assert f'"?do={action}"' in await pages.open(unit, path)
         await office.execute(LATER % 1)
         assert f'"?do={action}"' not in await pages.open(unit, path)
-        late = await office.unit(unit).post(f"{path}/{action}", SAID, expect=409, headers=LATEST)
+        late = await office.unit(unit).post(
+            f"{path}/{action}", STATEMENT, expect=409, headers=LATEST
+        )
         assert late["code"] == "term_over"
 
 

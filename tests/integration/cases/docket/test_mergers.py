@@ -2,8 +2,8 @@
 
 from deploy.demo.association import CONDUCT, TEXT
 from services.cases.docket.store.roster import memberships_of
+from services.cases.handlers import when_register_changed
 from services.cases.overview.usecases import replace_by_successor
-from services.cases.reactions import when_register_changed
 from shared.contracts.membership import Ending
 from shared.db.roster_changes import start_over
 from shared.kernel.actor import Scope, Subject
@@ -20,8 +20,8 @@ async def test_successor_replaces_the_unit_as_respondent_and_party(office: CaseO
     dispute = await office.unit(B).post("/v1/disputes", parties, expect=201)
     between = {"parties": [office.units[D]], "text": TEXT}
     ended = await office.unit(A).post("/v1/disputes", between, expect=201)
-    async with office.database.begin() as work:
-        await replace_by_successor(work, office.units[A], office.units[D])
+    async with office.database.begin() as tx:
+        await replace_by_successor(tx, office.units[A], office.units[D])
 
     respondent = (await office.officer().get(f"/v1/violation-cases/{case['id']}"))["participants"]
     present = [p["member_id"] for p in respondent if p["until"] is None]
@@ -34,9 +34,9 @@ async def test_a_membership_whose_ending_was_reversed_counts_once(office: CaseOf
     """Otherwise one act would be two allegations."""
     office.register.end(office.units[A])
     office.register.reinstate(office.units[A])
-    async with office.database.begin() as work:
-        await when_register_changed(work, office.register.changes[-2:])
-        assert [one.left_on for one in await memberships_of(work, office.units[A])] == [None]
+    async with office.database.begin() as tx:
+        await when_register_changed(tx, office.register.changes[-2:])
+        assert [one.left_on for one in await memberships_of(tx, office.units[A])] == [None]
 
 
 async def test_a_rebuilt_roster_does_not_repeat_old_mergers(office: CaseOffice) -> None:
@@ -45,12 +45,12 @@ async def test_a_rebuilt_roster_does_not_repeat_old_mergers(office: CaseOffice) 
     register.end(a, Ending.MERGED, into=successor)
     register.accede(a)
     register.appoint(a, Subject(ISSUER, f"rep of {a}"), Scope.CASES)
-    async with office.database.begin() as work:
-        await when_register_changed(work, register.changes[-3:])
+    async with office.database.begin() as tx:
+        await when_register_changed(tx, register.changes[-3:])
     parties = {"parties": [b], "text": TEXT}
     dispute = await office.unit(A).post("/v1/disputes", parties, expect=201)
-    async with office.database.begin() as work:
-        await start_over(work)
-        await when_register_changed(work, register.changes)
+    async with office.database.begin() as tx:
+        await start_over(tx)
+        await when_register_changed(tx, register.changes)
     found = await office.unit(A).get(f"/v1/disputes/{dispute['id']}")
     assert {p["member_id"] for p in found["participants"]} == {a, b}

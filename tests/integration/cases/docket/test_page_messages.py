@@ -3,8 +3,8 @@
 import pytest
 
 from shared.kernel.actor import Role
-from tests.integration.cases.docket.test_watched_days import A, B, day_in, dispute, said, settled
-from tests.support.a_case import FINDINGS, HEARD, SAID, Case
+from tests.integration.cases.docket.test_watched_days import A, B, day_in, dispute, payload, settled
+from tests.support.a_case import FINDINGS, HEARD, STATEMENT, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 
@@ -32,7 +32,7 @@ async def test_the_top_of_a_dispute_shows_that_a_term_was_not_kept(
 ) -> None:
     path = await settled(office)
     assert "It is not done" in await pages.open(A, f"{path}?do=review")
-    form = {**said("4.1"), "is_done": "false", "act": f"POST {path[4:]}/review"}
+    form = {**payload("4.1"), "is_done": "false", "act": f"POST {path[4:]}/review"}
     sent = await pages.ask(A, "POST", path, data=form)
     assert sent.status_code == 303
     assert "Said to be not done" in (await pages.open(A, path)).partition("</dl>")[0]
@@ -51,7 +51,9 @@ async def test_a_case_says_from_when_its_next_step_is_possible(
     await case.do(case.unit, "response", HEARD)
     await case.take(2, "decider")
     assert "only after the end of" in await pages.open(officer(2), f"{case.path}?do=decision")
-    early = await case.as_officer(2, "decision", {**SAID, "measure": "cancellation"}, expect=409)
+    early = await case.as_officer(
+        2, "decision", {**STATEMENT, "measure": "cancellation"}, expect=409
+    )
     assert (await case.term("hearing"))[0] in early["detail"]
 
     await case.as_officer(2, "decision", {"text": "决定。", "measure": "circular"})
@@ -87,7 +89,7 @@ async def test_a_wait_and_its_end_have_their_own_names(
     assert "violation.investigation_term" in form
     assert "dispute.mediation_term" not in form
     for days, name in ((30, "The case waits"), (0, "The case goes on")):
-        wait = {**SAID, "deadline": "violation.waiting", "until": await day_in(office, days)}
+        wait = {**STATEMENT, "deadline": "violation.waiting", "until": await day_in(office, days)}
         sent = await pages.ask(
             officer(1), "POST", case.path, data={**wait, "act": f"POST {case.path[4:]}/extension"}
         )

@@ -4,13 +4,13 @@ from typing import Any
 
 from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT, finding
 from deploy.demo.caller import Caller
-from services.cases.reactions import when_identified
+from services.cases.handlers import when_identified
 from shared.contracts.membership import MemberAcceded
 from shared.db.roster_changes import enter_changes
 from tests.support.case_office import CaseOffice
 
 A, B, C = range(3)
-SAID = {"text": "说明。"}
+STATEMENT = {"text": "说明。"}
 ANY = {"If-Match": "*"}
 
 
@@ -23,13 +23,11 @@ async def refuses(caller: Caller, path: str, body: Any, *places: str) -> None:
 
 async def test_no_text_names_a_reporter_or_a_cleared_unit(office: CaseOffice) -> None:
     first, joined, respondent = (f"示例{office.units[n][-4:]}公司" for n in (A, B, C))
-    async with office.database.begin() as work:
+    async with office.database.begin() as tx:
         office.register.change_particulars(office.units[A])
-        await enter_changes(work, office.register.changes[-1:])
-        (told,) = {
-            r for r in office.service.reactions[MemberAcceded] if r.handle is when_identified
-        }
-        await told.handle(work, office.register.changes[:1])
+        await enter_changes(tx, office.register.changes[-1:])
+        (told,) = {r for r in office.service.handlers[MemberAcceded] if r.handle is when_identified}
+        await told.handle(tx, office.register.changes[:1])
     report = {"respondent": office.units[C], "text": TEXT}
     report["allegations"] = [{**CONDUCT, "citation": "第十三条"}]
     by_a = await office.unit(A).post("/v1/reports", report, expect=201)
@@ -65,10 +63,10 @@ async def test_no_text_names_a_reporter_or_a_cleared_unit(office: CaseOffice) ->
 
     made: dict[str, Any] = {"findings": [finding(1, breach=False)], "intended": None}
     made["findings"][0]["reasons"] = f"{joined}的证据不足。"
-    await refuses(investigator, f"{case}/findings", {**SAID, **made}, "/findings/0/reasons")
+    await refuses(investigator, f"{case}/findings", {**STATEMENT, **made}, "/findings/0/reasons")
     made["findings"][0]["reasons"] = "证据不足。"
-    await investigator.post(f"{case}/findings", {**SAID, **made}, headers=ANY)
-    await office.unit(C).post(f"{case}/response", {**SAID, "complete": True})
+    await investigator.post(f"{case}/findings", {**STATEMENT, **made}, headers=ANY)
+    await office.unit(C).post(f"{case}/response", {**STATEMENT, "complete": True})
     await decider.post(f"{case}/assignment", {**take, "capacity": "decider"})
     decision = {"text": f"{respondent}未违反公约。", "measure": None}
     await decider.post(f"{case}/decision", decision, headers=ANY)

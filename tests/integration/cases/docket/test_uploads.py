@@ -59,7 +59,7 @@ async def _broken_off(content: bytes) -> AsyncIterator[bytes]:
 
 async def _documents(service: Service) -> int:
     database = Database(service.settings.database_url.get_secret_value(), zone=ZONE)
-    async with database.begin() as work:
-        count: int = await work.value(text("SELECT count(*) FROM documents"))
+    async with database.begin() as tx:
+        count: int = await tx.value(text("SELECT count(*) FROM documents"))
     await database.close()
     return count

@@ -17,7 +17,7 @@ from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
 from shared.kernel.terms import Term
 from tests.integration.cases.overview.test_agenda import calendar_of
 from tests.integration.cases.overview.test_morning_reminders import a_report, told
-from tests.support.a_case import SAID, Case
+from tests.support.a_case import STATEMENT, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 from tests.support.staff import enter_officer
@@ -28,8 +28,8 @@ A, B, C, D = range(4)
 
 
 async def day_in(office: CaseOffice, days: int) -> date:
-    async with office.database.begin() as work:
-        return work.today + timedelta(days=days)
+    async with office.database.begin() as tx:
+        return tx.today + timedelta(days=days)
 
 
 async def lines(caller: Caller, query: str = "mine=true&overdue=true") -> list[str]:
@@ -62,7 +62,7 @@ async def mediator_of(office: CaseOffice, path: str, *parties: int) -> Caller:
     return mediator
 
 
-def said(line: str, *, is_done: bool = True, text: str = "说明。") -> dict[str, Any]:
+def payload(line: str, *, is_done: bool = True, text: str = "说明。") -> dict[str, Any]:
     return {"watched_day": line, "is_done": is_done, "text": text}
 
 
@@ -80,16 +80,16 @@ async def test_each_term_is_closed_by_itself_and_the_last_word_counts(office: Ca
     path, a, b = await settled(office), office.unit(A), office.unit(B)
     assert await lines(a) == await lines(b) == ["pays", "stops"]
     assert await lines(office.unit(C)) == await lines(office.officer(), "") == []
-    shown = await b.post(f"{path}/review", said("4.1"))
+    shown = await b.post(f"{path}/review", payload("4.1"))
     assert (shown["status"], shown["allowed_actions"]) == ("settled", ["review"])
     assert await lines(a) == ["stops"]
-    await a.post(f"{path}/review", said("4.1", is_done=False))
-    await a.post(f"{path}/review", said("4.2", text=f"{await day_in(office, 30)} later"))
+    await a.post(f"{path}/review", payload("4.1", is_done=False))
+    await a.post(f"{path}/review", payload("4.2", text=f"{await day_in(office, 30)} later"))
     await office.days(11)
     assert await lines(b) == ["pays", "later"]
     assert await lines(b, "") == ["later"]
     assert [d["status"] for d in (await b.get(path))["watched_days"]] == ["overdue", "done", "open"]
-    assert (await a.post(f"{path}/review", said("4.3"), expect=422))["code"] == "day_unknown"
+    assert (await a.post(f"{path}/review", payload("4.3"), expect=422))["code"] == "day_unknown"
 
 
 async def test_pages_and_calendar_show_each_term(office: CaseOffice, pages: CasePages) -> None:
@@ -110,11 +110,11 @@ async def test_units_are_reminded_of_open_lines_also_if_a_day_moves(office: Case
     first, second, off = [await day_in(office, days) for days in (10, 20, 22)]
     await told(office, 11)
     assert await reminders(office, first) == [both] * 3
-    async with office.database.begin() as work:
-        await move_days(work, {second: off})
+    async with office.database.begin() as tx:
+        await move_days(tx, {second: off})
     assert (await office.unit(A).get(path))["watched_days"][1]["due_on"] == str(off)
     await told(office, 5)
-    await office.unit(A).post(f"{path}/review", said("4.2"))
+    await office.unit(A).post(f"{path}/review", payload("4.2"))
     await told(office, 10)
     assert (await reminders(office, second), await reminders(office, off)) == ([], [both] * 2)
 
@@ -125,13 +125,13 @@ async def test_a_company_says_what_it_did_and_an_officer_closes(office: CaseOffi
     shown = await case.as_officer(1, "session", {"text": f"{await day_in(office, 0)} 谈话"})
     assert "review" not in shown["allowed_actions"]
     await case.do(case.unit, "response", {"text": f"{soon} mends"})
-    await case.do(case.unit, "review", said("5.1"))
+    await case.do(case.unit, "review", payload("5.1"))
     assert await lines(case.unit) == await lines(office.officer(1)) == ["mends"]
     assert (await lines(office.officer(2)), await lines(office.officer(2), "")) == ([], ["mends"])
     assert {33, 37, 40} <= set(await told(office, 40))
     await office.days(1)
     assert await lines(office.officer(2)) == ["mends"]
-    await case.as_officer(2, "review", said("5.1"))
+    await case.as_officer(2, "review", payload("5.1"))
     assert await lines(case.unit) == []
 
 
@@ -139,8 +139,8 @@ async def test_only_the_readers_of_an_entry_learn_of_its_lines(office: CaseOffic
     case, soon = await Case.opened(office), await day_in(office, 2)
     await case.serve()
     await case.as_officer(1, "note", {"text": f"{soon} police"})
-    await case.as_officer(1, "review", said("4.1", is_done=False, text=f"{soon} police"))
-    await case.do(case.unit, "review", said("4.1"), expect=422)
+    await case.as_officer(1, "review", payload("4.1", is_done=False, text=f"{soon} police"))
+    await case.do(case.unit, "review", payload("4.1"), expect=422)
     shown = await case.unit.get(case.path)
     assert "review" not in shown["allowed_actions"]
     assert "police" not in f"{shown}{await case.unit.get(f'{case.path}/docket')}"
@@ -163,7 +163,7 @@ async def test_only_the_readers_of_an_entry_learn_of_its_lines(office: CaseOffic
 async def test_a_new_mediator_reads_the_settlement_that_was_broken(office: CaseOffice) -> None:
     old = await settled(office)
     own = f"{await day_in(office, 5)} pays double"
-    await office.unit(A).post(f"{old}/review", said("4.1", is_done=False, text=own))
+    await office.unit(A).post(f"{old}/review", payload("4.1", is_done=False, text=own))
     await office.days(11)
     follows = old.rpartition("/")[2]
     new = await dispute(office, B, follows=follows)
@@ -189,17 +189,17 @@ async def test_the_terms_go_to_the_buyer(office: CaseOffice) -> None:
     path, due_on = await settled(office), await day_in(office, 10)
     office.register.end(office.units[B])
     await office.tell()
-    async with office.database.begin() as work:
-        await replace_by_successor(work, office.units[B], office.units[D])
+    async with office.database.begin() as tx:
+        await replace_by_successor(tx, office.units[B], office.units[D])
     await told(office, 4)
     assert await reminders(office, due_on) == [{office.units[A], office.units[D]}]
-    await office.unit(D).post(f"{path}/review", said("4.2"))
+    await office.unit(D).post(f"{path}/review", payload("4.2"))
     assert await lines(office.unit(D)) == ["pays"]
 
 
 async def test_a_party_that_has_settled_and_left_still_owes_its_terms(office: CaseOffice) -> None:
     path, due_on = await settled(office, C), await day_in(office, 10)
-    await office.unit(B).post(f"{path}/withdrawal", SAID)
+    await office.unit(B).post(f"{path}/withdrawal", STATEMENT)
     await told(office, 4)
     assert await reminders(office, due_on) == [set(office.units[:3])]
     assert await lines(office.unit(B)) == ["pays", "stops"]
@@ -222,7 +222,7 @@ async def test_a_line_on_a_day_off_is_due_on_the_next_working_day(office: CaseOf
     case, off = await Case.opened(office), date(2026, 10, 1)
     observed = Entry("holidays.CN", Term(days=1), "22", "house")
     rulebook = Rulebook(2, (*REFERENCE_RULEBOOK.entries.values(), observed))
-    async with office.database.begin() as work:
-        await watch_lines(work, case.id, 1, [Line(off, "mends")], rulebook)
+    async with office.database.begin() as tx:
+        await watch_lines(tx, case.id, 1, [Line(off, "mends")], rulebook)
     (shown,) = (await office.officer(1).get(case.path))["watched_days"]
     assert shown["due_on"] == "2026-10-08"

@@ -5,11 +5,11 @@ from typing import Any
 import pytest
 
 from shared.kernel.actor import Scope
-from tests.support.a_case import SAID
+from tests.support.a_case import STATEMENT
 from tests.support.case_office import CaseOffice
 
 A, B, D = 0, 1, 3
-ASKED = {**SAID, "provisions": ["art_13"]}
+ASKED = {**STATEMENT, "provisions": ["art_13"]}
 
 
 @pytest.mark.parametrize("kind", ["members", "sector"])

@@ -6,7 +6,7 @@ from deploy.demo.association import NO_CONFLICT
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role, Scope, Subject
 from tests.integration.cases.overview.test_agenda import AGENDA, CASES, calendar_of, due
-from tests.support.a_case import DECISION, FINDINGS, HEARD, SAID, C, Case
+from tests.support.a_case import DECISION, FINDINGS, HEARD, STATEMENT, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 from tests.support.staff import enter_officer
@@ -44,7 +44,7 @@ async def test_a_lawyer_decides_one_case_hears_of_each_turn_and_is_out_afterward
     for one in (case, other):
         file = await office.officer(5).post("/v1/documents", content=one.id.encode(), expect=201)
         await one.as_officer(
-            5, "note", {**SAID, "documents": [{"id": file["id"], "title": "证据"}]}
+            5, "note", {**STATEMENT, "documents": [{"id": file["id"], "title": "证据"}]}
         )
         files.append(f"/v1/documents/{file['id']}")
     await case.serve()
@@ -72,7 +72,7 @@ async def test_a_lawyer_decides_one_case_hears_of_each_turn_and_is_out_afterward
     assert refused["code"] == "outsiders_only_judge"
 
     await decides_and_is_called_when_it_is_time(office, case, calendar)
-    await case.publish(SAID["text"], by=1)
+    await case.publish(STATEMENT["text"], by=1)
     assert not await sees(lawyer, case.path)
     await case.do(case.unit, "reconsideration-request", HEARD)
     assert [await sees(lawyer, path) for path in (case.path, files[0])] == [False, False]
@@ -99,8 +99,8 @@ async def test_who_has_represented_a_unit_of_the_case_sees_nothing_of_it(
     office: CaseOffice,
 ) -> None:
     case, unit = await Case.opened(office), office.units[C]
-    async with office.database.begin() as work:
-        office.register.now = work.now
+    async with office.database.begin() as tx:
+        office.register.now = tx.now
     office.register.appoint(unit, Subject(ISSUER, "voter"), Scope.VOTE)
     office.register.appoint(unit, Subject(ISSUER, "new address"), Scope.VOTE)
     office.register.remove(unit, office.register.appoint(unit, Subject(ISSUER, "until today")))
@@ -118,7 +118,9 @@ async def test_no_officer_or_mediator_takes_on_a_matter_of_a_unit_that_they_repr
     office: CaseOffice,
 ) -> None:
     case = await Case.opened(office)
-    dispute = await office.unit(0).post("/v1/disputes", {**SAID, "parties": [office.units[1]]}, 201)
+    dispute = await office.unit(0).post(
+        "/v1/disputes", {**STATEMENT, "parties": [office.units[1]]}, 201
+    )
     path = f"/v1/disputes/{dispute['id']}"
     for place in (0, 1):
         await office.unit(place).post(f"{path}/mediation-consent")
@@ -156,7 +158,7 @@ async def test_a_case_goes_back_to_all_with_its_last_day_when_its_officer_leaves
     assert [n["role"] for n in await office.announced("cases.work.returned.v1")] == ["case_officer"]
 
     await case.take(2, "investigator")
-    challenge = {**SAID, "capacity": "investigator"}
+    challenge = {**STATEMENT, "capacity": "investigator"}
     await case.do(case.unit, "challenge", challenge)
     await enter_officer(office, "officer 2")
     rejected = await case.as_officer(5, "rejection", challenge)
@@ -168,7 +170,11 @@ async def test_a_mediator_who_has_left_reads_nothing_more_and_another_takes_over
 ) -> None:
     await enter_officer(office, "first", Role.MEDIATOR)
     file = await office.unit(0).post("/v1/documents", content=b"secret", expect=201)
-    claim = {**SAID, "parties": [office.units[1]], "documents": [{"id": file["id"], "title": "账"}]}
+    claim = {
+        **STATEMENT,
+        "parties": [office.units[1]],
+        "documents": [{"id": file["id"], "title": "账"}],
+    }
     dispute = await office.unit(0).post("/v1/disputes", claim, expect=201)
     path, document = f"/v1/disputes/{dispute['id']}", f"/v1/documents/{file['id']}"
     for place in (0, 1):

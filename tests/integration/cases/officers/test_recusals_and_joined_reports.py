@@ -7,11 +7,11 @@ from deploy.demo.caller import Caller
 from tests.support.case_office import CaseOffice
 
 A, B, C, D = range(4)
-SAID = {"text": "说明。"}
+STATEMENT = {"text": "说明。"}
 
 
 async def act(caller: Caller, path: str, action: str, **body: Any) -> Any:
-    return await caller.post(f"{path}/{action}", {**SAID, **body}, headers={"If-Match": "*"})
+    return await caller.post(f"{path}/{action}", {**STATEMENT, **body}, headers={"If-Match": "*"})
 
 
 async def test_report_can_join_another_case_after_an_objection(office: CaseOffice) -> None:
@@ -21,7 +21,9 @@ async def test_report_can_join_another_case_after_an_objection(office: CaseOffic
     path, opening = f"/v1/reports/{filed['id']}", {"allegations": [CONDUCT]}
     cases = [
         await office.officer(3).post(
-            "/v1/violation-cases", {"respondent": office.units[C], **SAID, **opening}, expect=201
+            "/v1/violation-cases",
+            {"respondent": office.units[C], **STATEMENT, **opening},
+            expect=201,
         )
         for _ in range(2)
     ]
@@ -41,7 +43,7 @@ async def test_report_can_join_another_case_after_an_objection(office: CaseOffic
 async def test_officer_sees_the_case_again_after_a_rejected_challenge_but_stays_replaced(
     office: CaseOffice,
 ) -> None:
-    opening = {"respondent": office.units[C], **SAID, "allegations": [CONDUCT]}
+    opening = {"respondent": office.units[C], **STATEMENT, "allegations": [CONDUCT]}
     case = await office.officer(3).post("/v1/violation-cases", opening, expect=201)
     path, take = f"/v1/violation-cases/{case['id']}", {"capacity": "investigator"}
 
@@ -65,7 +67,7 @@ async def test_officer_sees_the_case_again_after_a_rejected_challenge_but_stays_
 
 
 async def test_report_joined_to_a_published_case_is_answered_at_once(office: CaseOffice) -> None:
-    opening = {"respondent": office.units[C], **SAID, "allegations": [CONDUCT]}
+    opening = {"respondent": office.units[C], **STATEMENT, "allegations": [CONDUCT]}
     case = await office.officer(3).post("/v1/violation-cases", opening, expect=201)
     path, respondent = f"/v1/violation-cases/{case['id']}", office.unit(C)
     findings = {"intended": None, "findings": [finding(1)]}

@@ -36,10 +36,10 @@ async def all_responses(world: World) -> Mapping[tuple[str, Who], Any]:
 
 async def all_rows(world: World) -> Mapping[str, Any]:
     """All rows of the database except the sealed reports."""
-    async with world.database("cases").begin() as work:
-        names = {row[0] for row in await work.rows(TABLES)} - {"oversight_reports"}
+    async with world.database("cases").begin() as tx:
+        names = {row[0] for row in await tx.rows(TABLES)} - {"oversight_reports"}
         return {
-            name: sorted(map(str, await work.rows(text(f"SELECT CAST(t AS text) FROM {name} t"))))
+            name: sorted(map(str, await tx.rows(text(f"SELECT CAST(t AS text) FROM {name} t"))))
             for name in names
         }
 

@@ -82,13 +82,13 @@ async def test_reports_are_refused_and_no_key_is_given_for_sealing_them(
 
 async def test_the_page_says_so_before_somebody_types_and_asks_nobody(app: RunningApp) -> None:
     async with restarted(app) as without:
-        for address, said in (
+        for address, payload in (
             ("/en/oversight", "write to the supervising authority directly"),
             ("/zh/oversight", "请直接向主管部门反映"),
             ("/en/oversight?do=POST+oversight-reports", "authority directly"),
         ):
             page = main_of(await without.pages.get(address))
-            assert (said in page, "<form" in page) == (True, False)
+            assert (payload in page, "<form" in page) == (True, False)
         assert without.calls == []
         opened_before = {"act": "POST oversight-reports", "text": TEXT}
         refused = await without.pages.post("/en/oversight", data=opened_before)

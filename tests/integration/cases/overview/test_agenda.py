@@ -126,11 +126,11 @@ async def everything(
     agendas = [AGENDA, f"{AGENDA}?mine=true", f"{AGENDA}?limit=1"]
     answers = [await caller.ask("GET", path) for path in (*lists, *agendas)]
     answers.append(await office.app.public.ask("GET", calendar))
-    async with office.database.begin() as work:
-        work.now = morning_of(work.today + timedelta(days=1), work.zone) + HALF_AN_HOUR
-        await tell_officers(work)
-        told = [row.aggregate_id for row in await work.rows(_TOLD, day=f"%{work.today}")]
-        await work.run(FORGET)
+    async with office.database.begin() as tx:
+        tx.now = morning_of(tx.today + timedelta(days=1), tx.zone) + HALF_AN_HOUR
+        await tell_officers(tx)
+        told = [row.aggregate_id for row in await tx.rows(_TOLD, day=f"%{tx.today}")]
+        await tx.run(FORGET)
     return [a.json() if a.is_success else a.status_code for a in answers], told
 
 
@@ -184,8 +184,8 @@ async def test_an_inspection_reminds_only_those_who_have_not_answered(office: Ca
     assert await due(office.unit(B), f"{AGENDA}?mine=true") == [owed[1]]
     assert await due(office.unit(A), f"{AGENDA}?mine=true") == []
     await office.days(31)
-    async with office.database.begin() as work:
-        found = await work.rows(_ASKED_AGAIN)
+    async with office.database.begin() as tx:
+        found = await tx.rows(_ASKED_AGAIN)
     assert [data["members"] for (data,) in found] == [[{"member_id": office.units[B]}]] * 3
     late = (await office.officer(1).get("/v1/inspections?overdue=true"))["items"]
     assert [matter["id"] for matter in late] == [inspection["id"]]
@@ -228,11 +228,11 @@ async def test_a_calendar_needs_a_secret_and_tells_no_facts(office: CaseOffice) 
 async def test_officers_are_told_in_the_morning_but_not_of_hidden_files(office: CaseOffice) -> None:
     async def told(days: int) -> list[str]:
         """The roles that are told at half past nine in some days, after two runs of the timer."""
-        async with office.database.begin() as work:
-            work.now = morning_of(work.today + timedelta(days=days), work.zone) + HALF_AN_HOUR
-            await tell_officers(work)
-            await tell_officers(work)
-            found = await work.rows(_TOLD, day=f"%{work.today}")
+        async with office.database.begin() as tx:
+            tx.now = morning_of(tx.today + timedelta(days=days), tx.zone) + HALF_AN_HOUR
+            await tell_officers(tx)
+            await tell_officers(tx)
+            found = await tx.rows(_TOLD, day=f"%{tx.today}")
         return [row.aggregate_id.rpartition("_")[0] for row in found]
 
     assert await told(1) == []

@@ -8,7 +8,7 @@ from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT
 from services.cases.overview.usecases import next_morning_at
 from shared.kernel.actor import Role
 from shared.timers import seconds_until_due
-from tests.support.a_case import LATEST, SAID, Case
+from tests.support.a_case import LATEST, STATEMENT, Case
 from tests.support.case_office import CaseOffice
 
 A, B, C = range(3)
@@ -25,8 +25,8 @@ class OfficeClock(TestClock):
 async def told(office: CaseOffice, days: int, role: str = "case_officer") -> list[int]:
     """Advance the clock in one step. Returns after how many days ``role`` heard that work waits, without today."""
     clock = OfficeClock([Timed(office.service, office.database)])
-    async with office.database.begin() as work:
-        now, today = work.now, work.today
+    async with office.database.begin() as tx:
+        now, today = tx.now, tx.today
     await clock.advance_to(now + timedelta(days=days))
     events = await office.announced(MISSING if role == "secretary" else "cases.work.waits.v1")
     mornings = (event["morning"].removeprefix(f"{role}_") for event in events)
@@ -79,7 +79,7 @@ async def test_a_tip_has_a_last_day_and_stays_until_somebody_decides(office: Cas
     assert len(await told(office, 21)) == 3
     assert await waiting(office, 2) == [("screening_term", "waiting")] * 2
     assert (await office.officer(2).get("/v1/cases-agenda"))["items"] == []  # only on request
-    await office.officer(2).post(f"/v1/reports/{tip['id']}/refusal", SAID, headers=LATEST)
+    await office.officer(2).post(f"/v1/reports/{tip['id']}/refusal", STATEMENT, headers=LATEST)
     assert await waiting(office, 2) == [("screening_term", "waiting")]
 
 
@@ -104,9 +104,9 @@ async def test_what_needs_another_officer_waits_for_all(office: CaseOffice) -> N
     await case.as_officer(4, "addendum", words)
 
     filed = await office.unit(A).post("/v1/reports", a_report(office), expect=201)
-    await office.officer(2).post(f"/v1/reports/{filed['id']}/refusal", SAID, headers=LATEST)
+    await office.officer(2).post(f"/v1/reports/{filed['id']}/refusal", STATEMENT, headers=LATEST)
     assert await waiting(office, 4) == []
-    await office.unit(A).post(f"/v1/reports/{filed['id']}/objection", SAID)
+    await office.unit(A).post(f"/v1/reports/{filed['id']}/objection", STATEMENT)
     assert await waiting(office, 4) == [("screening_term", "missed")]
 
 

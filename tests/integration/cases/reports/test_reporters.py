@@ -5,7 +5,7 @@ from typing import Any
 from deploy.demo.association import CONDUCT, TEXT
 from shared.kernel.actor import Role
 from tests.integration.cases.overview.test_morning_reminders import told
-from tests.support.a_case import LATEST, SAID, C, Case
+from tests.support.a_case import LATEST, STATEMENT, C, Case
 from tests.support.case_office import CaseOffice
 
 A, B = range(2)
@@ -29,7 +29,7 @@ async def test_the_organ_asks_the_reporter_who_adds_evidence_and_reads_the_resul
     evidence = await reporter.post("/v1/documents", content=b"%PDF-1.7 log", expect=201)
     answer = {"text": "五月。", "documents": [{"id": evidence["id"], "title": "日志"}]}
     await reporter.post(f"{path}/response", answer)
-    opening = {**SAID, "allegations": [CONDUCT]}
+    opening = {**STATEMENT, "allegations": [CONDUCT]}
     opened = await officer.post(f"{path}/opening", opening, headers=LATEST)
     await officer.post(f"{path}/question", {"text": "还有其他记录吗？"})
 
@@ -53,18 +53,18 @@ async def test_the_organ_asks_the_reporter_who_adds_evidence_and_reads_the_resul
 async def test_a_question_that_nobody_can_read_is_refused(office: CaseOffice) -> None:
     """An officer has entered what stood in the press."""
     path = await a_report(office, office.officer())
-    assert (await office.officer().post(f"{path}/response", SAID, expect=403))[
+    assert (await office.officer().post(f"{path}/response", STATEMENT, expect=403))[
         "code"
     ] == "wrong_capacity"
-    refused = await office.officer().post(f"{path}/question", SAID, expect=409)
+    refused = await office.officer().post(f"{path}/question", STATEMENT, expect=409)
     assert refused["code"] == "nobody_to_ask"
 
 
 async def test_a_question_must_not_name_another_reporter(office: CaseOffice) -> None:
     path, other = await a_report(office, office.unit(A)), await a_report(office, office.unit(B))
-    opening = {**SAID, "allegations": [CONDUCT]}
+    opening = {**STATEMENT, "allegations": [CONDUCT]}
     opened = await office.officer().post(f"{path}/opening", opening, headers=LATEST)
-    joining = {**SAID, "case_id": opened["case_id"]}
+    joining = {**STATEMENT, "case_id": opened["case_id"]}
     await office.officer().post(f"{other}/joining", joining, headers=LATEST)
     named = {"text": f"{office.units[B]}也反映了此事。"}
     refused = await office.officer().post(f"{path}/question", named, expect=422)
@@ -89,7 +89,7 @@ async def test_a_refused_letter_has_no_term_and_officers_hear_until_the_answer_i
 ) -> None:
     officer = office.officer()
     path = await a_report(office, officer, sender=SENDER)
-    refused = await officer.post(f"{path}/refusal", SAID, headers=LATEST)
+    refused = await officer.post(f"{path}/refusal", STATEMENT, headers=LATEST)
     assert [term["rule"] for term in refused["deadlines"]] == ["violation.screening_term"]
     assert max(await told(office, 15)) > 7
     for number in (1, 2):

@@ -6,7 +6,7 @@ import pytest
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role, Scope, Subject
-from tests.support.a_case import HEARD, SAID, C, Case
+from tests.support.a_case import HEARD, STATEMENT, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 from tests.support.suite import ISSUER
@@ -95,7 +95,7 @@ async def test_other_members_do_not_learn_the_unit_of_an_annulled_result(
     assert office.units[C] in str(await office.unit(0).get(editions))
     await case.do(case.unit, "reconsideration-request", HEARD)
     await case.take(3, "reviewer")
-    await case.as_officer(3, "reconsideration", {"outcome": "annulled", **SAID})
+    await case.as_officer(3, "reconsideration", {"outcome": "annulled", **STATEMENT})
     await case.publish("不予处理。", by=3)
 
     latest, first = await office.unit(0).pages(editions)

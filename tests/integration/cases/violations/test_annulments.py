@@ -6,10 +6,10 @@ from services.cases.docket.domain.acts import Effect
 from services.cases.overview.usecases import enter_effect
 from shared.kernel.actor import Role
 from tests.integration.cases.violations.test_suspension import later, wait
-from tests.support.a_case import FINDINGS, HEARD, SAID, Case
+from tests.support.a_case import FINDINGS, HEARD, STATEMENT, Case
 from tests.support.case_office import CaseOffice
 
-ANNULLED = {**SAID, "outcome": "annulled", "cancellation": "never_ceased"}
+ANNULLED = {**STATEMENT, "outcome": "annulled", "cancellation": "never_ceased"}
 
 
 async def to_decide(office: CaseOffice, *cases: Case) -> None:
@@ -27,12 +27,12 @@ async def test_membership_hears_again_of_moot_cancellations_that_were_annulled(
     first, annulled, standing = cases = [await Case.opened(office) for _ in range(3)]
     await to_decide(office, *cases)
     for case in cases:
-        await case.as_officer(2, "decision", {**SAID, "measure": "cancellation"})
-        async with office.database.begin() as work:
-            await enter_effect(work, case.id, Effect("ended" if case is first else "moot"))
+        await case.as_officer(2, "decision", {**STATEMENT, "measure": "cancellation"})
+        async with office.database.begin() as tx:
+            await enter_effect(tx, case.id, Effect("ended" if case is first else "moot"))
         await case.do(case.unit, "reconsideration-request", HEARD)
         await case.take(3, "reviewer")
-    await standing.as_officer(3, "reconsideration", {**SAID, "outcome": "confirmed"})
+    await standing.as_officer(3, "reconsideration", {**STATEMENT, "outcome": "confirmed"})
     for case in (annulled, first):
         await case.as_officer(3, "reconsideration", ANNULLED)
     told = await office.announced("cases.measure.annulled.v1")
@@ -46,7 +46,9 @@ async def test_a_cancellation_after_the_last_day_to_ask_waits_with_its_case(
     case = await Case.opened(office)
     await to_decide(office, case)
     day = (await office.officer(2).get(case.path))["proposed_effective_on"]
-    await case.as_officer(2, "decision", {**SAID, "measure": "cancellation", "effective_on": day})
+    await case.as_officer(
+        2, "decision", {**STATEMENT, "measure": "cancellation", "effective_on": day}
+    )
     for days in (60, 0):
         await wait(case, days)
     told = await office.announced("cases.measure.cancellation_decided.v1")

@@ -11,7 +11,7 @@ from services.cases.docket.domain.acts import Effect
 from services.cases.overview.usecases import enter_effect
 from shared.kernel.actor import Role
 from tests.integration.cases.reports.test_reporters import a_report
-from tests.support.a_case import DECISION, FINDINGS, HEARD, LATEST, SAID, C, Case
+from tests.support.a_case import DECISION, FINDINGS, HEARD, LATEST, STATEMENT, C, Case
 from tests.support.case_office import CaseOffice
 
 A, B, D = 0, 1, 3
@@ -41,7 +41,7 @@ async def test_a_case_opened_by_mistake_ends_unseen_and_its_report_is_screened_a
 ) -> None:
     """Another officer ends it. Before the service, the respondent never learns of it and nothing is published."""
     report = await a_report(office, office.unit(A))
-    opening = {**SAID, "allegations": [CONDUCT]}
+    opening = {**STATEMENT, "allegations": [CONDUCT]}
     opened = await office.officer(5).post(f"{report}/opening", opening, headers=LATEST)
     case = Case(office, f"/v1/violation-cases/{opened['case_id']}")
     alone = await case.as_officer(5, "discontinuance", expect=403)
@@ -53,7 +53,7 @@ async def test_a_case_opened_by_mistake_ends_unseen_and_its_report_is_screened_a
 
     back = await office.officer(5).get(report)
     assert (back["status"], back["case_id"]) == ("received", None)
-    refusal = await office.officer(5).post(f"{report}/refusal", SAID, headers=LATEST)
+    refusal = await office.officer(5).post(f"{report}/refusal", STATEMENT, headers=LATEST)
     assert refusal["status"] == "refused"
 
 
@@ -64,7 +64,7 @@ async def test_the_end_of_a_case_that_was_served_is_published_without_a_name(
     await case.serve()
     ended = await case.as_officer(2, "discontinuance", {"text": "重复立案。"})
     assert ended["status"] == "decided"
-    refused = await case.do(case.unit, "reconsideration-request", SAID, expect=409)
+    refused = await case.do(case.unit, "reconsideration-request", STATEMENT, expect=409)
     assert refused["code"] == "not_decided"
     result = await case.publish("案件终止。")
     assert (result["member_id"], result["measure"], result["provisions"]) == (
@@ -78,7 +78,7 @@ async def test_the_end_of_a_case_that_was_served_is_published_without_a_name(
 async def test_two_cases_about_the_same_facts_are_joined(office: CaseOffice) -> None:
     """The case that continues answers the reports of both. An officer who was challenged in one sees neither."""
     report = await a_report(office, office.unit(A))
-    opening = {**SAID, "allegations": [CONDUCT]}
+    opening = {**STATEMENT, "allegations": [CONDUCT]}
     opened = await office.officer(6).post(f"{report}/opening", opening, headers=LATEST)
     first, second = (
         await Case.opened(office),
@@ -87,10 +87,10 @@ async def test_two_cases_about_the_same_facts_are_joined(office: CaseOffice) -> 
     other = await Case.opened(office, respondent=D)
     await second.take(4, "investigator")
     await second.as_officer(4, "service")
-    await second.do(second.unit, "challenge", {**SAID, "capacity": "investigator"})
+    await second.do(second.unit, "challenge", {**STATEMENT, "capacity": "investigator"})
 
     async def join(into: Case, expect: int = 200) -> Any:
-        return await second.as_officer(1, "joining", {**SAID, "case_id": into.id}, expect)
+        return await second.as_officer(1, "joining", {**STATEMENT, "case_id": into.id}, expect)
 
     assert (await join(other, 422))["code"] == "source_unknown"
     assert (await join(second, 422))["code"] == "source_unknown"
@@ -151,8 +151,8 @@ async def test_another_mediator_can_follow_one_with_a_conflict(office: CaseOffic
     await second.post(f"{path}/assignment", NO_CONFLICT)
     back = f"/v1/recusals/{declared['id']}/withdrawal"
     await first.ask("POST", back, {"reason": "误选。"}, expect=204)
-    await first.post(f"{path}/session", SAID, expect=403)
-    await second.post(f"{path}/session", SAID)
+    await first.post(f"{path}/session", STATEMENT, expect=403)
+    await second.post(f"{path}/session", STATEMENT)
 
 
 async def test_who_took_part_in_a_case_does_not_judge_it(office: CaseOffice) -> None:
@@ -172,7 +172,7 @@ async def test_who_took_part_in_a_case_does_not_judge_it(office: CaseOffice) -> 
     await case.do(case.unit, "reconsideration-request", HEARD)
     assert (await case.take(6, "reviewer", expect=403))["code"] == "took_part"
     await case.take(3, "reviewer")
-    await case.as_officer(3, "reconsideration", {**SAID, "outcome": "confirmed"})
+    await case.as_officer(3, "reconsideration", {**STATEMENT, "outcome": "confirmed"})
 
 
 async def test_a_wrong_finding_without_a_measure_is_annulled(office: CaseOffice) -> None:
@@ -182,7 +182,7 @@ async def test_a_wrong_finding_without_a_measure_is_annulled(office: CaseOffice)
     assert (await case.publish("违反第十三条。"))["member_id"] == office.units[C]
     await case.do(case.unit, "reconsideration-request", HEARD)
     await case.take(3, "reviewer")
-    await case.as_officer(3, "reconsideration", {**SAID, "outcome": "annulled"})
+    await case.as_officer(3, "reconsideration", {**STATEMENT, "outcome": "annulled"})
     result = await case.publish("经复议，未违反公约。", by=3)
     assert (result["member_id"], result["edition"]) == (None, 2)
     editions = await office.officer(5).get(f"/v1/case-results/{result['number']}/editions")
@@ -219,8 +219,8 @@ async def test_a_unit_that_left_before_its_cancellation_is_not_shown_as_cancelle
 
 async def leave_before_the_cancellation(office: CaseOffice, case_id: str) -> None:
     """Tell the service what membership announces when a unit had left first."""
-    async with office.database.begin() as work:
-        await enter_effect(work, case_id, Effect("moot", ended_by="withdrawn"))
+    async with office.database.begin() as tx:
+        await enter_effect(tx, case_id, Effect("moot", ended_by="withdrawn"))
 
 
 async def test_extensions_of_the_organ_have_a_longest_total_and_the_authority_reads_them(

@@ -6,11 +6,11 @@ from typing import Any
 import pytest
 
 from deploy.demo.association import CONDUCT
-from tests.support.a_case import DECISION, FINDINGS, SAID, Case
+from tests.support.a_case import DECISION, FINDINGS, STATEMENT, Case
 from tests.support.case_office import CaseOffice
 
 RESPONSE = "violation.response_term"
-REVIEW = {**SAID, "outcome": "confirmed"}
+REVIEW = {**STATEMENT, "outcome": "confirmed"}
 
 
 @pytest.fixture
@@ -43,7 +43,7 @@ async def test_a_statement_does_not_end_the_terms_of_the_respondent(case: Case) 
 
 
 async def test_a_complete_statement_ends_the_term(case: Case) -> None:
-    await case.do(case.unit, "response", {**SAID, "complete": True})
+    await case.do(case.unit, "response", {**STATEMENT, "complete": True})
     assert (await case.term("response"))[1] == "met"
     await case.as_officer(1, "findings", FINDINGS)
 
@@ -52,7 +52,7 @@ async def test_a_statement_before_a_new_service_does_not_hide_later_silence(case
     """The respondent answered the first allegations, but not the ones that were served after that."""
     await case.do(case.unit, "response")
     await case.office.days(1)
-    await case.as_officer(1, "service", {**SAID, "allegations": [CONDUCT, CONDUCT]})
+    await case.as_officer(1, "service", {**STATEMENT, "allegations": [CONDUCT, CONDUCT]})
     await case.office.days(16)
     assert (await case.term("response"))[1] == "missed"
 
@@ -66,7 +66,7 @@ async def asked_for(case: Case, days: int, expect: int = 200) -> str:
     """The first last day of the response, after which the respondent has asked for more days."""
     due_on, _ = await case.term("response")
     until = {"deadline": RESPONSE, "until": later(due_on, days)}
-    await case.do(case.unit, "extension-request", {**SAID, **until}, expect)
+    await case.do(case.unit, "extension-request", {**STATEMENT, **until}, expect)
     return due_on
 
 
@@ -90,7 +90,7 @@ async def test_a_refused_respondent_has_as_much_time_as_when_it_asked(case: Case
     assert (await case.unit.get(f"{case.path}/docket"))["items"][-1]["text"] == refusal["text"]
     again = await case.as_officer(1, "extension-refusal", refusal, expect=409)
     assert again["code"] == "no_request_open"
-    asked = {**SAID, "deadline": RESPONSE, "until": later(due_on, 20)}
+    asked = {**STATEMENT, "deadline": RESPONSE, "until": later(due_on, 20)}
     again = await case.do(case.unit, "extension-request", asked, expect=409)
     assert again["code"] == "done_before"
 
@@ -100,7 +100,7 @@ async def test_the_organ_can_grant_a_part_of_the_time_within_the_longest_total(c
     due_on = await asked_for(case, 30)
 
     def grant(days: int) -> dict[str, str]:
-        return {**SAID, "deadline": RESPONSE, "until": later(due_on, days)}
+        return {**STATEMENT, "deadline": RESPONSE, "until": later(due_on, days)}
 
     too_long = await case.as_officer(1, "extension", grant(31), expect=422)
     assert (too_long["code"], too_long["latest_on"]) == ("too_much_time", later(due_on, 30))

@@ -11,7 +11,7 @@ from urllib.parse import unquote_plus
 
 from deploy.demo.association import CONDUCT
 from shared.kernel.actor import Role
-from tests.support.a_case import DECISION, FINDINGS, HEARD, LATEST, SAID, C, Case
+from tests.support.a_case import DECISION, FINDINGS, HEARD, LATEST, STATEMENT, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 from tests.support.reader import main_of
@@ -75,10 +75,10 @@ async def test_an_ordinary_case_shows_only_the_listed_buttons_and_fields(
     await seen.at("no report", "/v1/reports", "reporter", "opener")
     await seen.at("no case", "/v1/violation-cases", "respondent", "opener")
     allegations = [{**CONDUCT, "citation": "第十三条"}]
-    body = {**SAID, "respondent": office.units[C], "allegations": allegations}
+    body = {**STATEMENT, "respondent": office.units[C], "allegations": allegations}
     report = f"/v1/reports/{(await office.unit(0).post('/v1/reports', body, expect=201))['id']}"
     await seen.at("report received", report, "reporter", "respondent", "opener")
-    opening = {**SAID, "allegations": [CONDUCT]}
+    opening = {**STATEMENT, "allegations": [CONDUCT]}
     opened = await office.officer(5).post(f"{report}/opening", opening, headers=LATEST)
     await seen.at("report opened", report, "reporter", "opener")
 

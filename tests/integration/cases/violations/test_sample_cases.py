@@ -11,7 +11,7 @@ import pytest
 from deploy.demo.association import CONDUCT, finding
 from deploy.demo.caller import Caller
 from tests.integration.cases.overview.test_morning_reminders import told
-from tests.support.a_case import DECISION, FINDINGS, HEARD, LATEST, SAID, C, Case
+from tests.support.a_case import DECISION, FINDINGS, HEARD, LATEST, STATEMENT, C, Case
 from tests.support.case_office import CaseOffice
 
 pytestmark = pytest.mark.slow
@@ -23,12 +23,12 @@ TWO_CLAUSES = [{**CONDUCT, "provision": "art_9"}, CONDUCT]
 async def complaint(office: CaseOffice, by: Caller, about: int = C, **more: Any) -> str:
     """The path of a new report."""
     cited = [{**CONDUCT, "citation": "第十三条"}]
-    body = {**SAID, "respondent": office.units[about], "allegations": cited, **more}
+    body = {**STATEMENT, "respondent": office.units[about], "allegations": cited, **more}
     return f"/v1/reports/{(await by.post('/v1/reports', body, expect=201))['id']}"
 
 
 async def case_from(office: CaseOffice, report: str, *alleged: Any, about: int = C) -> Case:
-    opening = {**SAID, "allegations": alleged or [CONDUCT]}
+    opening = {**STATEMENT, "allegations": alleged or [CONDUCT]}
     opened = await office.officer(5).post(f"{report}/opening", opening, headers=LATEST)
     case = Case(office, f"/v1/violation-cases/{opened['case_id']}")
     case.unit = office.unit(about)
@@ -56,8 +56,8 @@ async def answers(reader: Caller, report: str) -> list[str]:
 
 
 async def in_days(office: CaseOffice, days: int) -> date:
-    async with office.database.begin() as work:
-        return work.today + timedelta(days=days)
+    async with office.database.begin() as tx:
+        return tx.today + timedelta(days=days)
 
 
 async def to_do(caller: Caller) -> list[str]:
@@ -68,7 +68,7 @@ async def to_do(caller: Caller) -> list[str]:
 
 async def check(case: Case, by: Caller, line: int = 0, *, is_done: bool = True) -> None:
     id = (await by.get(case.path))["watched_days"][line]["id"]
-    await case.do(by, "review", {**SAID, "watched_day": id, "is_done": is_done})
+    await case.do(by, "review", {**STATEMENT, "watched_day": id, "is_done": is_done})
 
 
 async def test_three_of_eight_claims_in_an_advertisement_mislead(office: CaseOffice) -> None:
@@ -76,7 +76,7 @@ async def test_three_of_eight_claims_in_an_advertisement_mislead(office: CaseOff
     reports = [await complaint(office, office.unit(place)) for place in (RIVAL, OTHER)]
     claims = [{**CONDUCT, "facts": f"第{number}项宣传。"} for number in range(1, 9)]
     case = await case_from(office, reports[0], *claims)
-    joining = {**SAID, "case_id": case.id}
+    joining = {**STATEMENT, "case_id": case.id}
     await office.officer(5).post(f"{reports[1]}/joining", joining, headers=LATEST)
     found = [finding(number, breach=number <= 4) for number in range(1, 9)]
     result = await ruled(case, *found, findings=[finding(2, verified=False)])
@@ -142,10 +142,10 @@ async def test_an_employee_reports_and_the_company_reports_itself(office: CaseOf
         await office.officer(5).post(f"{report}/question", {"text": "有书面记录吗？"})
         assert (await author.get(report))["next_action"] == "response"
         proof = await author.post("/v1/documents", content=report.encode(), expect=201)
-        shown = {**SAID, "documents": [{"id": proof["id"], "title": "邮件"}]}
+        shown = {**STATEMENT, "documents": [{"id": proof["id"], "title": "邮件"}]}
         await author.post(f"{report}/response", shown)
     case = await case_from(office, reports[employee])
-    joining = {**SAID, "case_id": case.id}
+    joining = {**STATEMENT, "case_id": case.id}
     await office.officer(5).post(f"{reports[company]}/joining", joining, headers=LATEST)
     await ruled(case)
     for author, report in reports.items():
@@ -161,7 +161,7 @@ async def test_a_result_about_a_vexatious_complaint_does_not_name_its_victim(
 ) -> None:
     """Maple Labs complains only to harm a rival, and becomes the respondent itself."""
     report = await complaint(office, office.unit(C), RIVAL)
-    await office.officer(5).post(f"{report}/refusal", SAID, headers=LATEST)
+    await office.officer(5).post(f"{report}/refusal", STATEMENT, headers=LATEST)
     case = await Case.opened(office, source_id=report.rpartition("/")[2])
     assert (await ruled(case))["member_id"] == office.units[C]
     named = {"text": {"zh": f"恶意举报{office.units[RIVAL]}。"}}
@@ -188,7 +188,7 @@ async def test_a_withdrawn_complaint_clears_nobody(office: CaseOffice) -> None:
     report = await complaint(office, office.unit(RIVAL))
     case = await case_from(office, report)
     await case.serve()
-    await office.unit(RIVAL).post(f"{report}/withdrawal", SAID, headers=LATEST)
+    await office.unit(RIVAL).post(f"{report}/withdrawal", STATEMENT, headers=LATEST)
     await case.as_officer(2, "discontinuance", {"text": "双方和解。"})
     result = await case.publish()
     assert (result["verdict"], result["findings"]) == ("discontinued", [])
@@ -215,7 +215,7 @@ async def test_three_experts_hear_an_appeal_that_succeeds_in_part(office: CaseOf
     await case.do(case.unit, "reconsideration-request", HEARD)
     await case.take(3, "reviewer")
     await case.as_officer(3, "session", {"text": "专家组：赵明、钱红、孙立。"})
-    partly = {**SAID, "outcome": "replaced", "findings": [finding(1, breach=False)]}
+    partly = {**STATEMENT, "outcome": "replaced", "findings": [finding(1, breach=False)]}
     await case.as_officer(3, "reconsideration", partly)
     result = await case.publish(by=3)
     assert (result["edition"], breaches(result), result["measure"]) == (
@@ -232,7 +232,7 @@ async def test_51_customers_complain_about_one_charge(office: CaseOffice) -> Non
     reports = [await complaint(office, customer) for customer in customers]
     case, officer = await case_from(office, reports[0]), office.officer(5)
     for report in reports[1:]:
-        await officer.post(f"{report}/joining", {**SAID, "case_id": case.id}, headers=LATEST)
+        await officer.post(f"{report}/joining", {**STATEMENT, "case_id": case.id}, headers=LATEST)
     await ruled(case, answer=f"{await in_days(office, 30)} refund")
     assert await to_do(office.officer(1)) == ["refund"]
     for customer, report in zip(customers, reports, strict=True):

@@ -6,7 +6,7 @@ from typing import Any
 from deploy.demo.association import CONDUCT, TEXT
 from shared.kernel.actor import Role, Scope
 from tests.integration.cases.overview.test_morning_reminders import told
-from tests.support.a_case import FINDINGS, HEARD, LATEST, SAID, C, Case
+from tests.support.a_case import FINDINGS, HEARD, LATEST, STATEMENT, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 
@@ -15,8 +15,8 @@ WHY = "等待法院判决。"
 
 
 async def in_days(office: CaseOffice, days: int) -> str:
-    async with office.database.begin() as work:
-        return str(work.today + timedelta(days=days))
+    async with office.database.begin() as tx:
+        return str(tx.today + timedelta(days=days))
 
 
 async def wait(case: Case, days: int, by: int = 1, expect: int = 200) -> Any:
@@ -96,7 +96,9 @@ async def test_nothing_is_decided_or_erased_not_even_in_a_report(office: CaseOff
     }
     path = f"/v1/reports/{(await office.unit(0).post('/v1/reports', report, expect=201))['id']}"
     case = await Case.opened(office)
-    await office.officer(5).post(f"{path}/joining", {**SAID, "case_id": case.id}, headers=LATEST)
+    await office.officer(5).post(
+        f"{path}/joining", {**STATEMENT, "case_id": case.id}, headers=LATEST
+    )
     await case.serve()
     await case.do(case.unit, "response", HEARD)
     await case.as_officer(1, "findings", FINDINGS)
@@ -107,7 +109,7 @@ async def test_nothing_is_decided_or_erased_not_even_in_a_report(office: CaseOff
     waiting = await wait(case, 30, by=2)
     assert {"decision", "discontinuance", "joining"}.isdisjoint(waiting["allowed_actions"])
     refused = [
-        await case.as_officer(2, "decision", {**SAID, "measure": None}, expect=409),
+        await case.as_officer(2, "decision", {**STATEMENT, "measure": None}, expect=409),
         await office.officer(4).post(erasure, reason, expect=409),
     ]
     assert [one["code"] for one in refused] == ["case_waits"] * 2
@@ -126,7 +128,7 @@ async def test_a_decided_case_and_its_reconsideration_wait_too(office: CaseOffic
     await case.do(case.unit, "reconsideration-request", HEARD)
     assert await days_left(case, "investigation") == 20 + 90
     assert (await case.take(3, "reviewer"))["next_action"] is None
-    confirmed = {**SAID, "outcome": "confirmed"}
+    confirmed = {**STATEMENT, "outcome": "confirmed"}
     await case.as_officer(3, "reconsideration", confirmed, expect=409)
     assert await told(office, 21) == [1, 13, 17, 20]  # the news, and then the day to look again
     await case.as_officer(3, "reconsideration", confirmed)

@@ -44,8 +44,8 @@ async def digests(world: World) -> dict[str, str | None]:
     """The digest of the register, and of each roster."""
     found = {}
     for service in ("membership", *ROSTERS):
-        async with world.database(service).read() as reading:
-            found[service] = await reading.value(_DIGEST if service == "membership" else _ROSTER)
+        async with world.database(service).read() as db:
+            found[service] = await db.value(_DIGEST if service == "membership" else _ROSTER)
     return found
 
 
@@ -69,8 +69,8 @@ async def test_a_backup_during_operation_is_restored_with_equal_rosters(
     async with running_world(services, parts={Part.API}) as world:
         world._draw.seed(8)  # other units than before
         await accede(world, 2)
-        async with world.database("membership").begin() as work:
-            await work.run(LOST)
+        async with world.database("membership").begin() as tx:
+            await tx.run(LOST)
         later = tmp_path / "later.zip"
         await backup(later, services)
     for saved, count in ((file, None), (later, then + 2)):

@@ -217,8 +217,8 @@ async def check_the_past(world: World, saved: Saved, unit: Caller, member: str) 
 
 async def places_of_events(world: World, service: str) -> list[int]:
     """The places of all events in the outbox, which are also those of a replay."""
-    async with world.database(service).read() as reading:
-        rows = await reading.rows(text("SELECT position FROM outgoing_events ORDER BY position"))
+    async with world.database(service).read() as db:
+        rows = await db.rows(text("SELECT position FROM outgoing_events ORDER BY position"))
     return [row.position for row in rows]
 
 
@@ -272,7 +272,7 @@ async def test_a_released_association_is_read_and_goes_on(
 
 async def test_rows_that_the_code_cannot_read_are_noticed(postgres: TestPostgres) -> None:
     async with running_again(postgres, FILES[0]) as world:
-        async with world.database("membership").begin() as work:
-            await work.run(text("UPDATE applications SET particulars = '5'"))
+        async with world.database("membership").begin() as tx:
+            await tx.run(text("UPDATE applications SET particulars = '5'"))
         with pytest.raises(AssertionError, match="/v1/applications"):
             await read_everything(world, [world.as_(who) for who in OFFICERS])

@@ -108,9 +108,9 @@ def test_a_restoration_names_who_is_an_officer_again(
     )
     assert CliRunner().invoke(app, ["backup", str(tmp_path / "new.zip")]).exit_code == 0
     use(monkeypatch, {name: postgres.clone("empty", lambda _url: None) for name in NAMES})
-    said = restore(tmp_path / "new.zip").output
-    assert "李敏 <li@a.cn>: secretary" in said
-    assert "何平" not in said
+    text = restore(tmp_path / "new.zip").output
+    assert "李敏 <li@a.cn>: secretary" in text
+    assert "何平" not in text
 
 
 def test_a_repetition_restores_only_what_is_missing(postgres: TestPostgres, empty: Urls) -> None:
@@ -195,13 +195,13 @@ def test_a_backup_overwrites_no_file_and_a_full_disk_leaves_none(tmp_path: Path)
 
 
 def test_a_backup_says_if_only_a_later_release_can_restore_it(full: Urls, tmp_path: Path) -> None:
-    said = "A later release has migrated these databases"
+    text = "A later release has migrated these databases"
     ours, later = tmp_path / "ours.zip", tmp_path / "later.zip"
-    assert said not in CliRunner().invoke(app, ["backup", str(ours)]).output
+    assert text not in CliRunner().invoke(app, ["backup", str(ours)]).output
     execute(full["cases"], "UPDATE alembic_version SET version_num = '9999'")
     saved = CliRunner().invoke(app, ["backup", str(later)])
     assert saved.exit_code == 0
-    assert said in saved.output
+    assert text in saved.output
 
 
 async def test_an_interrupted_backup_leaves_no_file(full: Urls, tmp_path: Path) -> None:

@@ -148,7 +148,7 @@ def test_migration_and_topology_jobs_cover_every_service(service: str) -> None:
 
 @each_service
 def test_image_has_one_service_and_the_shared_code(service: str) -> None:
-    copied = re.findall(r"^COPY (?!--from)(.+) \S+$", stage("floor") + stage("service"), re.M)
+    copied = re.findall(r"^COPY (?!--from)(.+) \S+$", stage("base") + stage("service"), re.M)
     assert copied == ["shared", "services/__init__.py", "services/${SERVICE}"]
     for role in ROLES:
         container = f"{service}-{role}"
@@ -319,9 +319,9 @@ def test_make_env_warns_of_a_password_that_compose_would_cut(
 ) -> None:
     file = tmp_path / "env"
     file.write_text(f"NOTIFICATIONS_SMTP_URL={written.format('smtps://li:pa$word@host')}\n")
-    said = make_env(file).stderr
-    assert ("NOTIFICATIONS_SMTP_URL has a $" in said) == is_cut
-    assert "word" not in said
+    text = make_env(file).stderr
+    assert ("NOTIFICATIONS_SMTP_URL has a $" in text) == is_cut
+    assert "word" not in text
 
 
 def test_images_install_locked_versions() -> None:

@@ -205,6 +205,6 @@ def test_the_demonstration_plays_to_its_end(checkout: Path, tmp_path: Path) -> N
         assert started.returncode == 0, started.stderr
         machine.run("while docker compose ps | grep demo; do sleep 5; done", folder=folder)
         shown = machine.run("docker compose ps --all --format json", folder=folder).stdout
-        said = machine.run("docker compose logs demo", folder=folder).stdout
+        text = machine.run("docker compose logs demo", folder=folder).stdout
         codes = {line["Service"]: line["ExitCode"] for line in map(json.loads, shown.splitlines())}
-        assert codes["demo"] == 0, said
+        assert codes["demo"] == 0, text

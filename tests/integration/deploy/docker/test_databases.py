@@ -114,8 +114,8 @@ def check_protection(service: Service) -> None:
 async def unprotected(service: Service) -> int:
     """What the gauge says, by which operators are warned."""
     database = Database(service.settings.database_url.get_secret_value(), zone=ZONE)
-    async with database.read() as reading:
-        tables: int = await reading.value(service.all_gauges()["history_unprotected"][1])
+    async with database.read() as db:
+        tables: int = await db.value(service.all_gauges()["history_unprotected"][1])
     await database.close()
     return tables
 

@@ -110,7 +110,7 @@ async def test_a_wrong_option_is_named(wrong: tuple[str, str]) -> None:
 
 
 @pytest.mark.parametrize(
-    ("command", "fault"),
+    ("command", "error"),
     [
         ("false", Interruption),
         ("echo Bad Gateway", Interruption),
@@ -120,7 +120,7 @@ async def test_a_wrong_option_is_named(wrong: tuple[str, str]) -> None:
     ],
 )
 def test_a_token_command_is_repeated_only_if_it_can_recover(
-    command: str, fault: type[BaseException]
+    command: str, error: type[BaseException]
 ) -> None:
-    with pytest.raises(fault, match="token command"):
+    with pytest.raises(error, match="token command"):
         token_from(command)

@@ -8,8 +8,8 @@ import httpx
 import pytest
 import pytest_asyncio
 
-from deploy.whole.door import SIGN_IN_FORMS
-from deploy.whole.places import MOST_WAITING, PLACES
+from deploy.whole.admission import SIGN_IN_FORMS
+from deploy.whole.slots import MOST_WAITING, PLACES
 from services.signin.codes import MAILS_FROM_ONE_PLACE
 from tests.support import visitors
 from tests.support.eventually import eventually

@@ -7,7 +7,7 @@ from datetime import date, datetime, timedelta
 from itertools import pairwise
 
 from deploy.demo.caller import if_match
-from services.membership.reactions import REACTIONS
+from services.membership.handlers import EVENT_HANDLERS
 from shared.contracts.base import envelope
 from shared.contracts.membership import BulletinPublished
 from shared.contracts.notifications import LogSigned
@@ -85,7 +85,7 @@ async def test_an_edition_has_the_newest_checkpoint_of_the_public_log(office: Of
         )
         for number, checkpoint in enumerate(("old", "new"), start=1)
     ]
-    await hear(office.database, REACTIONS, signed)
+    await hear(office.database, EVENT_HANDLERS, signed)
     await advance_to_next_month(office)
     assert (await edition(office, 1))["checkpoint"] == "new"
 

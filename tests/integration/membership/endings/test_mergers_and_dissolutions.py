@@ -358,14 +358,14 @@ async def test_roster_of_another_service_drops_the_merged_unit(
         types[envelope.type].model_validate(envelope.data)
         for envelope in await office.announced(*ROSTER_EVENTS)
     ]
-    listener = Database(await asyncio.to_thread(postgres.floor), zone=ZONE)
-    async with listener.begin() as work:
-        await enter_changes(work, changes)
+    listener = Database(await asyncio.to_thread(postgres.new_database), zone=ZONE)
+    async with listener.begin() as tx:
+        await enter_changes(tx, changes)
         for version, expected in (
             (len(changes) - 1, {unit, successor}),
             (len(changes), {successor}),
         ):
-            known = await work.rows(members_at(version))
+            known = await tx.rows(members_at(version))
             assert {row.member_id for row in known} == {u.member_id for u in expected}
     await listener.close()
 

@@ -6,22 +6,22 @@ from fastapi import APIRouter, Depends
 from sqlalchemy import event, text
 
 from services.membership.register.api import OWN_REPRESENTATIVE, MemberId
-from shared.http.dependencies import CurrentReading
-from shared.http.route import WorkRoute
+from shared.http.dependencies import CurrentReader
+from shared.http.route import ServiceRoute
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service
 from tests.integration.membership.office import Office
 from tests.support.statements import recorded_statements
 from tests.support.suite import running
 
-router = APIRouter(prefix="/v1", tags=["tests"], route_class=WorkRoute)
+router = APIRouter(prefix="/v1", tags=["tests"], route_class=ServiceRoute)
 MEMBER_ID = text("SELECT CAST(:member_id AS text)")
 
 
 @router.get("/members/{member_id}/own", dependencies=[Depends(OWN_REPRESENTATIVE)])
-async def read_own(member_id: MemberId, reading: CurrentReading) -> str:
+async def read_own(member_id: MemberId, db: CurrentReader) -> str:
     """A route that only representatives may read."""
-    shown: str = await reading.value(MEMBER_ID, member_id=member_id)
+    shown: str = await db.value(MEMBER_ID, member_id=member_id)
     return shown
 
 

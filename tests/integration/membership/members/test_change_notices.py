@@ -50,8 +50,8 @@ async def test_the_successor_and_the_registrars_hear_of_a_handover(office: Offic
     await accept(office, invited, "wang")
     assert await office.announced(LegalRepresentativeActed) == [], "nobody else would read it"
     (news,) = await office.announced(OfficeHandedOver)
-    said = [news.data[name] for name in ("legal_name_zh", "predecessor", "successor", "leaves_on")]
-    assert said == ["新名公司", "张磊", "王强", f"{today + 30 * DAY}"]
+    text = [news.data[name] for name in ("legal_name_zh", "predecessor", "successor", "leaves_on")]
+    assert text == ["新名公司", "张磊", "王强", f"{today + 30 * DAY}"]
     *_, last = await office.announced(MemberChangeDeclared)
     assert (last.data["act"], last.data["changes"][0]["new"]) == ("handover", "王强")
 

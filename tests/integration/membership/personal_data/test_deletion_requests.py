@@ -15,8 +15,8 @@ REQUESTS = "/v1/deletion-requests"
 
 async def test_of_two_simultaneous_requests_one_is_accepted(office: Office) -> None:
     person = office.app.as_("person")
-    async with asyncio.TaskGroup() as group, office.database.begin() as work:
-        await work.run("LOCK TABLE deletion_requests IN SHARE MODE")
+    async with asyncio.TaskGroup() as group, office.database.begin() as tx:
+        await tx.run("LOCK TABLE deletion_requests IN SHARE MODE")
         both = [group.create_task(person.ask("POST", REQUESTS, {})) for _ in range(2)]
         await office.waits_for_lock(2)
     assert sorted(one.result().status_code for one in both) == [201, 409]

@@ -43,8 +43,8 @@ from shared.db.migrations import upgrade
 from shared.db.roster import members_at, watermark
 from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
 from shared.db.roster_check import check_roster
-from shared.db.rulebooks import keep_rulebook
-from shared.db.transaction import Work
+from shared.db.rulebooks import save_rulebook_copy
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Role, Scope, Subject
 from shared.kernel.chain import EMPTY_HEAD
 from shared.kernel.errors import Refusal
@@ -91,18 +91,18 @@ class Membership(RuleBasedStateMachine):
     def run(self, act: Coroutine[Any, Any, T]) -> T:
         return self.runner.run(act)
 
-    async def attempt(self, act: Callable[[Work], Awaitable[T]]) -> T | None:
+    async def attempt(self, act: Callable[[Transaction], Awaitable[T]]) -> T | None:
         """Run ``act`` in a transaction. None if the act is refused; the transaction is then rolled back."""
         try:
-            async with self.database.begin() as work:
-                return await act(work)
+            async with self.database.begin() as tx:
+                return await act(tx)
         except Refusal:
             return None
 
     @initialize()
     def all_units_are_members(self) -> None:
         """One registrar is enough here, so that units can return."""
-        self.run(self.attempt(lambda work: keep_rulebook(work, one_is_enough(work.now))))
+        self.run(self.attempt(lambda tx: save_rulebook_copy(tx, one_is_enough(tx.now))))
         for unit in UNITS:
             self.becomes_a_member(unit)
 
@@ -116,8 +116,8 @@ class Membership(RuleBasedStateMachine):
     def applies(self, unit: Unit) -> None:
         application = self.run(
             self.attempt(
-                lambda work: applications.submit_application(
-                    work,
+                lambda tx: applications.submit_application(
+                    tx,
                     Subject(ISSUER, unit.liaison),
                     identifier=unit.identifier,
                     particulars=Particulars.checked(**particulars_of(unit)),
@@ -134,7 +134,7 @@ class Membership(RuleBasedStateMachine):
     def on_application(self, unit: Unit, act: Callable[..., Awaitable[Any]], actor: Actor) -> Any:
         if (application_id := self.application_ids.get(unit.identifier)) is None:
             return None
-        return self.run(self.attempt(lambda work: act(work, application_id, actor, ANY_VERSION)))
+        return self.run(self.attempt(lambda tx: act(tx, application_id, actor, ANY_VERSION)))
 
     def is_approved(self, unit: Unit) -> None:
         self.on_application(unit, applications.approve_application, REGISTRAR)
@@ -150,14 +150,14 @@ class Membership(RuleBasedStateMachine):
         if signed is not None:
             self.member_ids[unit.identifier] = signed.member_id
 
-    def on_member(self, unit: Unit, act: Callable[[Work, str], Awaitable[T]]) -> T | None:
+    def on_member(self, unit: Unit, act: Callable[[Transaction, str], Awaitable[T]]) -> T | None:
         if (member_id := self.member_ids.get(unit.identifier)) is None:
             return None
-        return self.run(self.attempt(lambda work: act(work, member_id)))
+        return self.run(self.attempt(lambda tx: act(tx, member_id)))
 
     @rule(unit=units, day=days)
     def withdraws(self, unit: Unit, day: int | None) -> None:
-        self.on_member(unit, lambda work, of: endings.withdraw(work, of, day_in(work, day), AGENT))
+        self.on_member(unit, lambda tx, of: endings.withdraw(tx, of, day_in(tx, day), AGENT))
 
     @rule(unit=units)
     def takes_its_withdrawal_back(self, unit: Unit) -> None:
@@ -170,7 +170,7 @@ class Membership(RuleBasedStateMachine):
     @rule(unit=units, successor=units, day=days)
     def merges(self, unit: Unit, successor: Unit, day: int | None) -> None:
         if (into := self.member_ids.get(successor.identifier)) is not None:
-            self.on_member(unit, lambda work, of: merge(work, of, into, day))
+            self.on_member(unit, lambda tx, of: merge(tx, of, into, day))
 
     @rule(pair=st.permutations(UNITS), day=st.integers(1, 40), leaves=days)
     def merges_while_its_successor_leaves(
@@ -180,10 +180,8 @@ class Membership(RuleBasedStateMachine):
 
         async def both() -> None:
             await asyncio.gather(
-                self.attempt(lambda work: merge(work, unit, into, day)),
-                self.attempt(
-                    lambda work: endings.withdraw(work, into, day_in(work, leaves), AGENT)
-                ),
+                self.attempt(lambda tx: merge(tx, unit, into, day)),
+                self.attempt(lambda tx: endings.withdraw(tx, into, day_in(tx, leaves), AGENT)),
             )
 
         self.run(both())
@@ -192,8 +190,8 @@ class Membership(RuleBasedStateMachine):
     def is_dissolved(self, unit: Unit, day: int | None) -> None:
         self.on_member(
             unit,
-            lambda work, of: endings.dissolve_member(
-                work, of, RegisteredAct("2026-118", day_in(work, day)), None, ANY_VERSION
+            lambda tx, of: endings.dissolve_member(
+                tx, of, RegisteredAct("2026-118", day_in(tx, day)), None, ANY_VERSION
             ),
         )
 
@@ -202,20 +200,20 @@ class Membership(RuleBasedStateMachine):
         self.retracts(unit, kind)
 
     def retracts(self, unit: Unit, kind: Ending) -> None:
-        self.on_member(unit, lambda work, of: endings.retract_ending(work, of, kind, AGENT))
+        self.on_member(unit, lambda tx, of: endings.retract_ending(tx, of, kind, AGENT))
 
     @rule(unit=units, day=days)
     def is_cancelled(self, unit: Unit, day: int | None) -> None:
         case_id = new_id("cas")
         self.cases.append((unit.identifier, case_id))
-        self.on_member(unit, lambda work, of: cancel(work, of, case_id, day))
+        self.on_member(unit, lambda tx, of: cancel(tx, of, case_id, day))
 
     @precondition(lambda self: self.cases)
     @rule(data=st.data())
     def has_its_cancellation_repeated(self, data: st.DataObject) -> None:
         identifier, case_id = data.draw(st.sampled_from(self.cases))
         unit = next(unit for unit in UNITS if unit.identifier == identifier)
-        self.on_member(unit, lambda work, of: cancel(work, of, case_id, None))
+        self.on_member(unit, lambda tx, of: cancel(tx, of, case_id, None))
 
     @precondition(lambda self: self.cases)
     @rule(data=st.data(), outcome=st.sampled_from(AnnulmentOutcome), back=st.integers(0, 3))
@@ -226,8 +224,8 @@ class Membership(RuleBasedStateMachine):
         unit = next(unit for unit in UNITS if unit.identifier == identifier)
         self.on_member(
             unit,
-            lambda work, of: endings.annul_cancellation(
-                work, of, Annulment(case_id, outcome, work.today - timedelta(days=back))
+            lambda tx, of: endings.annul_cancellation(
+                tx, of, Annulment(case_id, outcome, tx.today - timedelta(days=back))
             ),
         )
 
@@ -240,10 +238,8 @@ class Membership(RuleBasedStateMachine):
 
         async def both() -> None:
             await asyncio.gather(
-                self.attempt(
-                    lambda work: endings.withdraw(work, member_id, day_in(work, day), AGENT)
-                ),
-                self.attempt(lambda work: cancel(work, member_id, case_id, day)),
+                self.attempt(lambda tx: endings.withdraw(tx, member_id, day_in(tx, day), AGENT)),
+                self.attempt(lambda tx: cancel(tx, member_id, case_id, day)),
             )
 
         self.run(both())
@@ -261,11 +257,11 @@ class Membership(RuleBasedStateMachine):
         held = frozenset({scopes.get(kind, Scope.ALL)})
         given = self.on_member(
             unit,
-            lambda work, of: representatives.appoint_representative(
-                work,
+            lambda tx, of: representatives.appoint_representative(
+                tx,
                 of,
                 Actor(Subject(ISSUER, unit.chair)),
-                Appointment(kind, subject, "李敏", held, work.now),
+                Appointment(kind, subject, "李敏", held, tx.now),
                 ANY_VERSION,
             ),
         )
@@ -279,8 +275,8 @@ class Membership(RuleBasedStateMachine):
         unit = next(unit for unit in UNITS if unit.identifier == identifier)
         self.on_member(
             unit,
-            lambda work, of: representatives.remove_representative(
-                work, of, Actor(Subject(ISSUER, unit.chair)), mandate_id, ANY_VERSION
+            lambda tx, of: representatives.remove_representative(
+                tx, of, Actor(Subject(ISSUER, unit.chair)), mandate_id, ANY_VERSION
             ),
         )
 
@@ -300,8 +296,8 @@ class Membership(RuleBasedStateMachine):
         self.run(self.attempt(members.apply_pending_particulars))
 
     async def sql(self, statement: str, **values: Any) -> Sequence[Any]:
-        async with self.database.begin() as work:
-            return await work.rows(text(statement), **values)
+        async with self.database.begin() as tx:
+            return await tx.rows(text(statement), **values)
 
     @invariant()
     def members_and_approved_units_have_no_other_application(self) -> None:
@@ -364,24 +360,24 @@ class Membership(RuleBasedStateMachine):
         """Check that a roster built from all events, in reverse order, has the same members and passes the daily check."""
         self.the_timer_runs()
         self.register_versions_have_no_gap_and_an_unbroken_chain()  # reads the new events
-        listener = Database(self.postgres.floor(), zone=ZONE)
+        listener = Database(self.postgres.new_database(), zone=ZONE)
         self.run(self.check_roster_of(listener))
         self.run(listener.close())
         self.run(self.database.close())
         self.runner.close()
 
     async def check_roster_of(self, listener: Database) -> None:
-        async with listener.begin() as work:
-            await enter_changes(work, self.changes[::-1])
-            assert (await watermark(work)).version == len(self.changes)
-            heard = {row.member_id for row in await work.rows(members_at(len(self.changes)))}
+        async with listener.begin() as tx:
+            await enter_changes(tx, self.changes[::-1])
+            assert (await watermark(tx)).version == len(self.changes)
+            heard = {row.member_id for row in await tx.rows(members_at(len(self.changes)))}
         assert heard == set(self.running.values())
         assert await self.attempt(register.publish_digest) == 1
         (body,) = (await self.sql("SELECT body FROM outgoing_events ORDER BY position DESC"))[0]
         digest = RegisterDigested.model_validate(Envelope.model_validate_json(body).data)
-        async with listener.begin() as work:
-            await check_roster(work, digest)
-            assert (await watermark(work)).head == self.head
+        async with listener.begin() as tx:
+            await check_roster(tx, digest)
+            assert (await watermark(tx)).head == self.head
 
 
 def _migrate(url: str) -> None:
@@ -405,25 +401,25 @@ def test_register_stays_consistent_under_random_acts(postgres: TestPostgres) -> 
 DECIDERS = frozenset({Subject(ISSUER, "decider")})
 
 
-def day_in(work: Work, day: int | None) -> Any:
-    return None if day is None else work.today + timedelta(days=day)
+def day_in(tx: Transaction, day: int | None) -> Any:
+    return None if day is None else tx.today + timedelta(days=day)
 
 
-async def merge(work: Work, member_id: str, into: str, day: int | None) -> None:
-    act = RegisteredAct("2026-118", day_in(work, day))
-    await endings.merge_members(work, member_id, into, act, ANY_VERSION)
+async def merge(tx: Transaction, member_id: str, into: str, day: int | None) -> None:
+    act = RegisteredAct("2026-118", day_in(tx, day))
+    await endings.merge_members(tx, member_id, into, act, ANY_VERSION)
 
 
-async def cancel(work: Work, member_id: str, case_id: str, day: int | None) -> None:
-    effective_at = work.now + timedelta(days=day or 0)
+async def cancel(tx: Transaction, member_id: str, case_id: str, day: int | None) -> None:
+    effective_at = tx.now + timedelta(days=day or 0)
     decision = Cancellation(
         case_id, "cas_019f7d4067067b92b0c97126850cca89/12", effective_at, DECIDERS
     )
-    await endings.cancel_membership(work, member_id, decision)
+    await endings.cancel_membership(tx, member_id, decision)
 
 
-async def reversed_by_two(work: Work, member_id: str) -> None:
-    if ended := (await get_member(work, member_id)).periods[-1].ended:
-        await endings.reverse_ending(work, ended.id, Reversal("2026-119", Subject(ISSUER, "first")))
-        if not (await get_member(work, member_id)).is_member:  # else one was enough
-            await endings.confirm_ending(work, ended.id, Subject(ISSUER, "second"), None)
+async def reversed_by_two(tx: Transaction, member_id: str) -> None:
+    if ended := (await get_member(tx, member_id)).periods[-1].ended:
+        await endings.reverse_ending(tx, ended.id, Reversal("2026-119", Subject(ISSUER, "first")))
+        if not (await get_member(tx, member_id)).is_member:  # else one was enough
+            await endings.confirm_ending(tx, ended.id, Subject(ISSUER, "second"), None)

@@ -13,7 +13,7 @@ from deploy.demo.caller import if_match
 from shared.contracts.membership import MemberRecordChanged
 from shared.kernel.actor import Role
 from tests.integration.membership.office import DAY, Office, particulars_of
-from tests.support.register_rules import Said, UnitRules, on, renamings
+from tests.support.register_rules import DatedValue, UnitRules, on, renamings
 
 pytestmark = pytest.mark.slow
 
@@ -71,7 +71,7 @@ class Walk:
             headers=if_match(await self.office.read(unit)),
             expect=200,
         )
-        self.rules[place].names.append(Said(since, self.today, name))
+        self.rules[place].names.append(DatedValue(since, self.today, name))
         self.told += [(unit.member_id, ["names"])] if by_registrar else []
 
     async def is_handed_over(self) -> None:
@@ -88,7 +88,7 @@ class Walk:
         chair = self.office.acting_for(unit, self.chairs[place])
         await chair.post(f"{unit.path}/representatives", body, expect=201)
         self.chairs[place] = f"chair {name}"
-        self.rules[place].chairs.append(Said(self.today, self.today, name))
+        self.rules[place].chairs.append(DatedValue(self.today, self.today, name))
 
     async def leaves(self) -> None:
         """A unit withdraws, today or later."""
@@ -96,7 +96,7 @@ class Walk:
             return
         unit, rules = self.units[place], self.rules[place]
         day = self.today + self.random.choice([0, 7, 30]) * DAY
-        if rules.merges_into or any(said.since == day for said in rules.names):
+        if rules.merges_into or any(text.since == day for text in rules.names):
             return
         body = {"effective_on": day.isoformat()}
         await self.office.acting_for(unit, self.chairs[place]).post(f"{unit.path}/withdrawal", body)
@@ -122,7 +122,7 @@ class Walk:
         rules, target = self.rules[place], self.rules[into]
         day = self.today + OBJECTION_DAYS * DAY
         awaited = any(other.merges_into == self.units[place].member_id for other in self.rules)
-        if rules.leaves_on or awaited or any(said.since == day for said in rules.names):
+        if rules.leaves_on or awaited or any(text.since == day for text in rules.names):
             return
         if target.leaves_on and target.leaves_on <= day:
             return
@@ -145,7 +145,7 @@ class Walk:
         for place in chosen:
             name, unit = self.new("公司"), self.units[place]
             writer.writerow([unit.member_id, name])
-            self.rules[place].names.append(Said(self.today, self.today, name))
+            self.rules[place].names.append(DatedValue(self.today, self.today, name))
             self.told.append((unit.member_id, ["names"]))
         names = file.getvalue().encode()
         read = await self.office.import_file(names, has_changes=True, dry_run=True)

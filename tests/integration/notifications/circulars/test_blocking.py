@@ -7,7 +7,7 @@ from shared.kernel.actor import Role
 from shared.service import Service
 from tests.integration.membership.test_event_handlers import one_is_enough
 from tests.integration.notifications.conftest import Office
-from tests.support.public_log import deliver, office_with_log, publish, stranger
+from tests.support.public_log import deliver, monitor, office_with_log, publish
 
 WHY = {"reasons": "误发。"}
 
@@ -17,7 +17,7 @@ async def test_the_public_log_verifies_after_a_block_and_has_its_hash(service: S
         unit, wrong = await office.member(), await office.issue()
         (notice,) = await office.inbox(unit)
         await publish(office)
-        watching = stranger(office)
+        watching = monitor(office)
         before = await watching.look()
         waits = await office.act(wrong, "/blocking", WHY, expect=202)
         await office.app.as_("registrar", Role.REGISTRAR).agree(waits)

@@ -55,8 +55,8 @@ async def test_a_rolled_back_issue_leaves_no_gap(office: Office) -> None:
 
 
 async def _issue_and_roll_back(office: Office, draft: dict[str, Any]) -> None:
-    async with office.database.begin() as work:
-        circular = await issue_circular(work, draft["id"], SECRETARY, ANY_VERSION)
+    async with office.database.begin() as tx:
+        circular = await issue_circular(tx, draft["id"], SECRETARY, ANY_VERSION)
         assert circular.number is not None
         raise ZeroDivisionError
 
@@ -101,14 +101,14 @@ async def test_issuing_is_refused_while_the_roster_is_rebuilt(office: Office) ->
     await office.issue()
     draft = await office.draft()
     office.register.accede()
-    async with office.database.begin() as work:
-        await enter_changes(work, [tampered(office.register.changes[-1])])
-        await enter_changes(work, office.register.changes[:2])
+    async with office.database.begin() as tx:
+        await enter_changes(tx, [tampered(office.register.changes[-1])])
+        await enter_changes(tx, office.register.changes[:2])
     path = f"{path_of(draft)}/issue"
     refused = await office.secretary.ask("POST", path, headers=if_match(draft))
     assert code_of(refused) == (409, "roster_not_ready")
-    async with office.database.begin() as work:
-        await enter_changes(work, office.register.changes)
+    async with office.database.begin() as tx:
+        await enter_changes(tx, office.register.changes)
     issued = await office.act(draft, "/issue")
     for unit in (first, second):
         assert (await office.inbox(unit))[0]["number"] == issued["number"]
@@ -149,9 +149,9 @@ async def test_the_cost_of_issuing_does_not_depend_on_the_number_of_members(offi
 async def _cost_of_issue(office: Office) -> dict[str, Any]:
     draft = await office.draft()
     before = await _rows(office)
-    async with office.database.begin() as work:
+    async with office.database.begin() as tx:
         with recorded_statements(office.database) as statements:
-            await issue_circular(work, draft["id"], SECRETARY, ANY_VERSION)
+            await issue_circular(tx, draft["id"], SECRETARY, ANY_VERSION)
     after = await _rows(office)
     assert len(statements) > 0
     return {
@@ -166,7 +166,7 @@ async def _rows(office: Office) -> dict[str, int]:
 
 
 async def test_numbering_restarts_every_year(office: Office) -> None:
-    async with office.database.begin() as work:
-        last_year = work.today.year - 1
-        await work.run(text("INSERT INTO numbers VALUES ('C', :year, 77)"), year=last_year)
-        assert (await lock_number(work, CIRCULARS)).next().sequence == 1
+    async with office.database.begin() as tx:
+        last_year = tx.today.year - 1
+        await tx.run(text("INSERT INTO numbers VALUES ('C', :year, 77)"), year=last_year)
+        assert (await lock_number(tx, CIRCULARS)).next().sequence == 1

@@ -18,8 +18,8 @@ TIMER = "issue_due_circulars"
 
 
 async def _schedule(office: Office, after: timedelta, **changes: Any) -> dict[str, Any]:
-    async with office.database.begin() as work:
-        issue_at = work.now + after
+    async with office.database.begin() as tx:
+        issue_at = tx.now + after
     draft = await office.draft(**changes)
     scheduled: dict[str, Any] = await office.act(
         draft, "/scheduling", {"issue_at": issue_at.isoformat()}
@@ -130,8 +130,8 @@ async def test_a_scheduled_circular_that_is_refused_keeps_all_its_addressees(
 ) -> None:
     """The service was down until after the last day for acknowledgements, and a unit has left."""
     stays, leaves = await office.member(), await office.member()
-    async with office.database.begin() as work:
-        last_day = work.today + timedelta(days=3)
+    async with office.database.begin() as tx:
+        last_day = tx.today + timedelta(days=3)
     scheduled = await _schedule(
         office,
         timedelta(hours=1),
@@ -176,14 +176,14 @@ async def test_circulars_and_reminders_wait_for_a_rebuilt_roster_while_members_r
     unit = await office.member()
     first = await office.issue(acknowledgement_required=True)
     scheduled = await _schedule(office, timedelta(hours=1))
-    async with office.database.begin() as work:
-        await start_over(work)
+    async with office.database.begin() as tx:
+        await start_over(tx)
     await office.advance(timedelta(days=60))
     assert await office.run_timer(TIMER) == 0
     assert await office.run_timer("remind_to_acknowledge") == 0
     assert await office.numbers_in(unit) == [first["number"]]
-    async with office.database.begin() as work:
-        await enter_changes(work, office.register.changes)
+    async with office.database.begin() as tx:
+        await enter_changes(tx, office.register.changes)
     assert await office.run_timer(TIMER) == 1
     assert await office.run_timer("remind_to_acknowledge") == 1
     assert (await _reload(office, scheduled))["status"] == "issued"
@@ -193,9 +193,9 @@ async def test_circulars_and_reminders_wait_for_a_rebuilt_roster_while_members_r
 async def test_the_timer_reports_when_it_is_next_due(office: Office) -> None:
     (timer,) = (t for t in office.service.timers if t.name == TIMER)
     assert timer.next_due is not None
-    async with office.database.begin() as work:
-        assert await timer.next_due(work) is None
+    async with office.database.begin() as tx:
+        assert await timer.next_due(tx) is None
     await _schedule(office, timedelta(hours=5))
     sooner = await _schedule(office, timedelta(hours=2))
-    async with office.database.begin() as work:
-        assert await timer.next_due(work) == datetime.fromisoformat(sooner["issue_at"])
+    async with office.database.begin() as tx:
+        assert await timer.next_due(tx) == datetime.fromisoformat(sooner["issue_at"])

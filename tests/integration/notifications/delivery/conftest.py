@@ -84,8 +84,8 @@ async def delivering(office: Office, **options: Any) -> AsyncIterator[None]:
 
 async def count_pending(database: Database) -> int:
     """The number of pending deliveries. A message that has no delivery rows yet counts as one."""
-    async with database.begin() as work:
-        count: int = await work.value(
+    async with database.begin() as tx:
+        count: int = await tx.value(
             text(
                 "SELECT (SELECT count(*) FROM webhook_deliveries WHERE status = 'pending')"
                 " + (SELECT count(*) FROM webhook_messages WHERE NOT is_expanded)"

@@ -138,9 +138,9 @@ class Owners:
 
     async def make_due(self) -> None:
         """Make all pending deliveries due now, and wait until they have been attempted."""
-        async with self.office.database.begin() as work:
+        async with self.office.database.begin() as tx:
             for statement in DUE_NOW:
-                await work.run(text(statement))
+                await tx.run(text(statement))
         self.office.database.wakeups.wake({Topic.DELIVERIES})
         await self.idle()
 
@@ -152,7 +152,7 @@ class Owners:
     async def announce(self, *events: Event) -> None:
         """Publish events with the next sequence numbers of their publishers and aggregates, and handle them."""
         envelopes = [self._next(event) for event in events]
-        await hear(self.office.database, self.office.service.reactions, envelopes)
+        await hear(self.office.database, self.office.service.handlers, envelopes)
 
     def _next(self, event: Event) -> Envelope:
         series = event.type.partition(".")[0], event.aggregate_id

@@ -33,8 +33,8 @@ async def attempts_of(owners: Owners, unit: str, entry: dict[str, Any]) -> list[
 async def set_answer(office: Office, delivery_id: str, answer: bytes) -> None:
     """Store ``answer`` for the attempts of a delivery, as if its receiver had a public address."""
     sealed = settings_of(office).keyring.seal(answer, delivery_id)
-    async with office.database.begin() as work:
-        await work.run(text(SEAL), sealed=sealed, id=delivery_id)
+    async with office.database.begin() as tx:
+        await tx.run(text(SEAL), sealed=sealed, id=delivery_id)
 
 
 async def test_the_log_shows_every_attempt_with_its_outcome(office: Office) -> None:
@@ -119,8 +119,8 @@ async def test_old_settled_deliveries_are_deleted_and_pending_ones_kept(office: 
         assert len(await owners.log(unit, made)) == 3
         deleted = 0
         for kept in (timedelta(days=1), timedelta(0), timedelta(0)):
-            async with office.database.begin() as work:
-                deleted += await delete_old_deliveries(work, kept)
+            async with office.database.begin() as tx:
+                deleted += await delete_old_deliveries(tx, kept)
             assert deleted == (0 if kept else 4)
         (remaining,) = await owners.log(unit, made)
         assert (remaining["status"], remaining["tried"]) == ("pending", 1)
@@ -191,7 +191,7 @@ async def test_an_answer_that_cannot_be_decrypted_is_left_out(office: Office, br
         made = await owners.endpoint(unit)
         (entry,) = await owners.log(unit, made)
         await set_answer(office, entry["id"], b"once escape_invisible")
-        async with office.database.begin() as work:
-            await work.run(text(f"UPDATE webhook_attempts SET excerpt = {broken}"))
+        async with office.database.begin() as tx:
+            await tx.run(text(f"UPDATE webhook_attempts SET excerpt = {broken}"))
         (attempt,) = await attempts_of(owners, unit, entry)
         assert (attempt["outcome"], attempt["response_excerpt"]) == ("delivered", None)

@@ -113,10 +113,8 @@ async def test_a_stopping_deliverer_sends_no_further_requests(office: Office) ->
     async with owners_of(office) as owners:
         await owners.endpoint(unit)
     async with receiving(slow) as receiver:
-        async with office.database.begin() as work:
-            await work.run(
-                text("UPDATE webhook_endpoints SET url = :url"), url=receiver.url("hook")
-            )
+        async with office.database.begin() as tx:
+            await tx.run(text("UPDATE webhook_endpoints SET url = :url"), url=receiver.url("hook"))
         for _ in range(CIRCULARS):
             await office.issue()
         running = asyncio.create_task(deliverer(office).run())

@@ -76,8 +76,8 @@ async def test_rebuilding_the_roster_sends_no_webhook_again(office: Office) -> N
         await owners.idle()
         sent = len(owners.receiver.received)
         assert sent > 1
-        async with office.database.begin() as work:
-            await start_over(work)
+        async with office.database.begin() as tx:
+            await start_over(tx)
         await owners.announce(*office.register.changes)
         await owners.idle()
         assert len(owners.receiver.received) == sent

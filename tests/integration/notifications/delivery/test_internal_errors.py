@@ -22,8 +22,8 @@ async def test_an_internal_error_counts_as_a_failed_attempt(office: Office) -> N
     async with receiving(confirming) as receiver:
         owners = Owners(office, receiver)
         made = await owners.register(unit)
-        async with office.database.begin() as work:
-            await work.run(text(BREAK_CHECK))
+        async with office.database.begin() as tx:
+            await tx.run(text(BREAK_CHECK))
         async with delivering(office):
             await owners.idle()
             (entry,) = await owners.log(unit, made)
@@ -45,11 +45,11 @@ async def test_a_message_that_cannot_be_expanded_does_not_stop_existing_deliveri
     async with receiving() as receiver:
         await members_with_systems(office, 1, receiver)
         await office.issue()
-        async with office.database.begin() as work:
-            await expand_messages(work)
+        async with office.database.begin() as tx:
+            await expand_messages(tx)
         await office.issue()
-        async with office.database.begin() as work:
-            await work.run(text(BREAK_NOTICE))
+        async with office.database.begin() as tx:
+            await tx.run(text(BREAK_NOTICE))
 
         async def has_arrived() -> bool:
             return bool(receiver.received)

@@ -171,11 +171,11 @@ async def check_every_endpoint_gets_its_webhook(office: Office, count: int, *, k
         circular = await office.issue()
         await deliver_while_killed(office, receiver.received, kills=kills)
 
-    async with office.database.begin() as work:
-        delivered = await work.value(
+    async with office.database.begin() as tx:
+        delivered = await tx.value(
             text("SELECT count(*) FROM webhook_deliveries WHERE status = 'delivered'")
         )
-        interrupted = await work.value(
+        interrupted = await tx.value(
             text("SELECT count(*) FROM webhook_attempts WHERE outcome = 'interrupted'")
         )
     by_unit = receiver.by_path()
@@ -210,8 +210,8 @@ async def mail_while_killed(
     await office.go_to_office_hours()
     units = [office.register.accede() for _ in range(count)]
     await office.tell()
-    async with office.database.begin() as work:
-        await save_contacts(work, {unit: f"{unit}@unit.example" for unit in units})
+    async with office.database.begin() as tx:
+        await save_contacts(tx, {unit: f"{unit}@unit.example" for unit in units})
     async with mailbox(seconds=0.3) as box:
         # A kill then interrupts some e-mails before the server has them, and others before it has confirmed them.
         box.slow_recipients = {f"{unit}@unit.example" for unit in units[::2]}
@@ -275,8 +275,8 @@ async def test_missed_messages_arrive_in_order_although_the_recovery_is_killed(
     """2,000 messages from the time when the endpoint was disabled. Each chunk of 1,000 is one transaction."""
     async with receiving(lambda _: Reply(after=0.01)) as receiver:  # else it ends before the kills
         (unit,) = await members_with_systems(office, 1, receiver)
-        async with office.database.begin() as work:
-            await work.run(MISSED, member_id=unit, count=2_000)
+        async with office.database.begin() as tx:
+            await tx.run(MISSED, member_id=unit, count=2_000)
         await deliver_while_killed(office, receiver.received, kills=5)
     expected = [webhook_id(f"whm_0{n:031}", unit) for n in range(1, 2_001)]
     assert list(dict.fromkeys(request.webhook_id for request in receiver.received)) == expected

@@ -32,16 +32,16 @@ async def endpoint_with_pending_deliveries(office: Office, unit: str) -> dict[st
         made = await owners.endpoint(unit)
     for _ in range(CIRCULARS):
         await office.issue()
-    async with office.database.begin() as work:
-        while await expand_messages(work):
+    async with office.database.begin() as tx:
+        while await expand_messages(tx):
             pass
     return made
 
 
 async def lease(office: Office) -> Run:
     """Lease the only endpoint and return its run."""
-    async with office.database.begin() as work:
-        (run,) = await take_runs(work, settings_of(office).keyring, limit=10, slow=False)
+    async with office.database.begin() as tx:
+        (run,) = await take_runs(tx, settings_of(office).keyring, limit=10, slow=False)
     return run
 
 
@@ -59,8 +59,8 @@ def attempt(office: Office, run: Run, taken: Taken, answer: Answer) -> AttemptRe
 
 async def report(office: Office, *reports: Report) -> None:
     """Record reports about runs."""
-    async with office.database.begin() as work:
-        await record_reports(work, reports)
+    async with office.database.begin() as tx:
+        await record_reports(tx, reports)
 
 
 async def attempts(office: Office, unit: str, made: dict[str, Any]) -> list[list[tuple[int, str]]]:
@@ -80,8 +80,8 @@ async def test_webhooks_do_not_wait_for_the_time_of_a_clock_that_was_ahead(
     if is_killed:
         await lease(office)
     await written_ahead(office.database)
-    async with office.database.begin() as work:
-        assert not await take_runs(work, settings_of(office).keyring, limit=10, slow=False)
+    async with office.database.begin() as tx:
+        assert not await take_runs(tx, settings_of(office).keyring, limit=10, slow=False)
     assert await office.run_timer("hurry_webhooks") == 1
     assert len((await lease(office)).deliveries) == CIRCULARS
     assert await office.run_timer("hurry_webhooks") == 0, "the new lease is valid"

@@ -153,8 +153,8 @@ async def test_endpoints_are_not_disabled_while_no_receiver_answers(office: Offi
         await office.issue()
         await owners.idle()
         assert await statuses() == {"active"}
-        async with office.database.read() as reading:
-            assert await reading.value(GAUGES["receivers_failing_share"][1]) == 1
+        async with office.database.read() as db:
+            assert await db.value(GAUGES["receivers_failing_share"][1]) == 1
         await owners.endpoint(await office.member())
         await owners.make_due()
         assert await statuses() == {"disabled"}
@@ -195,8 +195,8 @@ async def test_a_redelivery_during_a_recovery_causes_no_deadlock(office: Office)
         await owners.idle()
         (delivery,) = [d for d in await owners.log(unit, made) if d["type"] == CIRCULAR]
     await owner.post(f"{path_of(made)}/recovery", {"since": since.isoformat()}, expect=202)
-    async with asyncio.TaskGroup() as both, office.database.begin() as work:
-        await work.run("SELECT FROM webhook_deliveries FOR UPDATE")
+    async with asyncio.TaskGroup() as both, office.database.begin() as tx:
+        await tx.run("SELECT FROM webhook_deliveries FOR UPDATE")
         both.create_task(owner.post(f"{path_of(delivery)}/redelivery", expect=202))
         await office.waits_for_lock()
         both.create_task(recover(office))
@@ -205,5 +205,5 @@ async def test_a_redelivery_during_a_recovery_causes_no_deadlock(office: Office)
 
 
 async def recover(office: Office) -> None:
-    async with office.database.begin() as work:
-        assert await recover_endpoints(work)
+    async with office.database.begin() as tx:
+        assert await recover_endpoints(tx)

@@ -117,9 +117,9 @@ async def test_a_late_retry_after_from_the_former_url_is_ignored(office: Office)
         made = await owners.endpoint(unit, "old")
     await office.issue()
     keyring = settings_of(office).keyring
-    async with office.database.begin() as work:
-        await expand_messages(work)
-        (run,) = await take_runs(work, keyring, limit=10, slow=False)
+    async with office.database.begin() as tx:
+        await expand_messages(tx)
+        (run,) = await take_runs(tx, keyring, limit=10, slow=False)
     change = {"target_url": owners.receiver.url("new")}
     await owners.of(unit).ask("PATCH", path_of(made), change, expect=200)
     attempted = conclude(
@@ -130,7 +130,7 @@ async def test_a_late_retry_after_from_the_former_url_is_ignored(office: Office)
         duration=timedelta(0),
         lot=0,
     )
-    async with office.database.begin() as work:
-        await record_reports(work, [Report(run, [attempted], is_over=True, hold=attempted.hold)])
+    async with office.database.begin() as tx:
+        await record_reports(tx, [Report(run, [attempted], is_over=True, hold=attempted.hold)])
     assert attempted.hold == HOUR
     assert await office.scalar("SELECT held_until FROM webhook_queues") is None

@@ -20,16 +20,16 @@ async def test_all_secrets_are_encrypted_again_so_that_the_former_key_can_go(
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         await owners.of(unit).post(f"{path_of(made)}/secret-rotation", {"compromised": False})
-    async with office.database.read() as reading:
-        before = await read_secrets(reading, settings_of(office).keyring, made["id"])
-        assert await read_secrets(reading, Keyring.parse(NEW), made["id"]) == []
+    async with office.database.read() as db:
+        before = await read_secrets(db, settings_of(office).keyring, made["id"])
+        assert await read_secrets(db, Keyring.parse(NEW), made["id"]) == []
     assert [secret.until is None for secret in before] == [True, False]
     for keys, encrypted in ((f"{NEW},{KEYS}", 2), (f"{NEW},{KEYS}", 0), (f"{NEW},{NEW},{KEYS}", 0)):
         settings = NotificationsSettings.model_validate({"webhook_keys": keys})
         service = notifications(settings, SUITE)
         assert await run_timer(service, office.database, "seal_again") == encrypted
-    async with office.database.read() as reading:
-        assert await read_secrets(reading, Keyring.parse(NEW), made["id"]) == before
+    async with office.database.read() as db:
+        assert await read_secrets(db, Keyring.parse(NEW), made["id"]) == before
 
 
 def test_a_deployment_with_one_key_reads_no_secrets() -> None:

@@ -77,8 +77,8 @@ async def requested(owners: Owners, office: Office, count: int) -> None:
 
 async def end_overlaps(office: Office) -> None:
     """Expire the replaced secrets now, instead of one day after the rotation."""
-    async with office.database.begin() as work:
-        await work.run(text(END_OVERLAPS))
+    async with office.database.begin() as tx:
+        await tx.run(text(END_OVERLAPS))
 
 
 async def test_after_a_rotation_both_secrets_verify_each_webhook(office: Office) -> None:
@@ -129,8 +129,8 @@ async def test_a_replaced_secret_stops_signing_after_a_day(office: Office) -> No
         made = await owners.endpoint(unit)
         rotated = await rotate(owners, unit, made)
         until = datetime.fromisoformat(rotated["former_secrets_until"])
-        async with office.database.begin() as work:
-            assert timedelta(hours=23) < until - work.now <= timedelta(hours=24)
+        async with office.database.begin() as tx:
+            assert timedelta(hours=23) < until - tx.now <= timedelta(hours=24)
         await end_overlaps(office)
         for request in await next_requests(owners, unit, made):
             assert opens(rotated["secret"], request)
@@ -182,8 +182,8 @@ async def test_a_rotation_replaces_a_secret_that_cannot_be_decrypted(office: Off
     unit = await office.member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
-        async with office.database.begin() as work:
-            await work.run(text("UPDATE webhook_secrets SET sealed = sealed || '\\x00'"))
+        async with office.database.begin() as tx:
+            await tx.run(text("UPDATE webhook_secrets SET sealed = sealed || '\\x00'"))
         rotated = await rotate(owners, unit, made)
         assert rotated["former_secrets_until"] is None
         for request in await next_requests(owners, unit, made):
@@ -197,8 +197,8 @@ async def test_a_secret_that_cannot_be_decrypted_does_not_delay_other_endpoints(
     async with owners_of(office) as owners:
         made = await owners.endpoint(broken, "broken")
         await owners.endpoint(unit)
-        async with office.database.begin() as work:
-            await work.run(
+        async with office.database.begin() as tx:
+            await tx.run(
                 text(
                     "UPDATE webhook_secrets SET sealed = sealed || '\\x00' WHERE endpoint_id = :id"
                 ),
@@ -218,9 +218,9 @@ async def tables_with_plaintext(office: Office, secret: str) -> list[str]:
     key = base64.b64decode(written)
     forms = [written, key.hex(), base64.urlsafe_b64encode(key).decode(), repr(key)[2:-1]]
     found = []
-    async with office.database.begin() as work:
-        for (table,) in await work.rows(text(TABLES)):
-            rows = await work.rows(text(f'SELECT t::text FROM "{table}" t'))
+    async with office.database.begin() as tx:
+        for (table,) in await tx.rows(text(TABLES)):
+            rows = await tx.rows(text(f'SELECT t::text FROM "{table}" t'))
             if any(form in row for (row,) in rows for form in forms):
                 found.append(table)
     return found
@@ -249,8 +249,8 @@ async def test_the_search_finds_plaintext_secrets(
         made = await owners.endpoint(unit)
         shown = made["secret"]
         value = shown if as_text else base64.b64decode(shown.removeprefix("whsec_"))
-        async with office.database.begin() as work:
-            await work.run(text(f"UPDATE {kept} = :value"), value=value)
+        async with office.database.begin() as tx:
+            await tx.run(text(f"UPDATE {kept} = :value"), value=value)
         assert await tables_with_plaintext(office, shown) == [kept.split(" ", maxsplit=1)[0]]
 
 
@@ -260,9 +260,9 @@ async def test_an_answer_that_repeats_our_headers_is_stored_encrypted(office: Of
     body = {"target_url": "http://hooks.unit.example/"}
     made = await api.post("/v1/webhook-endpoints", body, expect=201)
     echoed = b"webhook-signature: v1,K5oZfzN95Z9UVu1EsfQmfVNQhnkZ2pj9o9NDN/H/pI4="
-    async with office.database.begin() as work:
-        await expand_messages(work)
-        (run,) = await take_runs(work, keyring, limit=10, slow=False)
+    async with office.database.begin() as tx:
+        await expand_messages(tx)
+        (run,) = await take_runs(tx, keyring, limit=10, slow=False)
         attempted = conclude(
             run.deliveries[0],
             Answer.of(500, body=echoed),
@@ -271,7 +271,7 @@ async def test_an_answer_that_repeats_our_headers_is_stored_encrypted(office: Of
             duration=timedelta(milliseconds=12),
             lot=0,
         )
-        await record_reports(work, [Report(run, [attempted], is_over=True)])
+        await record_reports(tx, [Report(run, [attempted], is_over=True)])
     (entry,) = (await api.get(f"{path_of(made)}/deliveries"))["items"]
     (attempt,) = (await api.get(path_of(entry)))["attempts"]
     assert attempt["response_excerpt"] == echoed.decode()

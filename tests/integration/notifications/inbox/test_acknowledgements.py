@@ -76,8 +76,8 @@ async def test_a_unit_that_left_owes_nothing_also_after_it_has_returned(office: 
 
 async def test_the_secretary_sets_the_last_day(office: Office) -> None:
     await office.member()
-    async with office.database.begin() as work:
-        today = work.today
+    async with office.database.begin() as tx:
+        today = tx.today
     day = today + timedelta(days=40)
     circular = await office.issue(acknowledge_by=f"{day}")
     assert (await _listed(office, circular))["acknowledge_by"]["on"] == f"{day}"
@@ -129,11 +129,11 @@ async def test_the_list_stays_complete_while_the_roster_is_rebuilt(office: Offic
     await office.member()
     circular = await office.issue(acknowledgement_required=True)
     office.register.accede()
-    async with office.database.begin() as work:
-        await enter_changes(work, [tampered(office.register.changes[-1])])
+    async with office.database.begin() as tx:
+        await enter_changes(tx, [tampered(office.register.changes[-1])])
     assert (await _listed(office, circular))["addressed"] == 1
-    async with office.database.begin() as work:
-        await enter_changes(work, office.register.changes)
+    async with office.database.begin() as tx:
+        await enter_changes(tx, office.register.changes)
     assert (await _listed(office, circular))["addressed"] == 1
 
 
@@ -145,8 +145,8 @@ async def test_members_are_reminded_three_days_before_the_last_day_and_the_day_a
     circular = await office.issue(acknowledgement_required=True)
     await _acknowledge(office, done)
     await office.end(left)
-    async with office.database.begin() as work:
-        issued_on = work.today
+    async with office.database.begin() as tx:
+        issued_on = tx.today
     last_day = date.fromisoformat((await _listed(office, circular))["acknowledge_by"]["on"])
     term = (last_day - issued_on).days
     reminders = []
@@ -173,9 +173,9 @@ async def test_the_secretary_reminds_by_hand_at_most_once_a_day(office: Office) 
     )
     event = AcknowledgementDue.model_validate(json.loads(body)["data"])
     assert [member.member_id for member in event.members] == [silent]
-    async with office.database.begin() as work:
-        announcement = announcement_of(event, work.zone)
-        await give_notice_of_announcement(work, announcement, new_id("evt"), "")
+    async with office.database.begin() as tx:
+        announcement = announcement_of(event, tx.zone)
+        await give_notice_of_announcement(tx, announcement, new_id("evt"), "")
     path = f"{path_of(reminded)}/reminder"
     again = await office.secretary.ask("POST", path, headers=if_match(reminded))
     assert (code_of(again), 0 < int(again.headers["Retry-After"]) <= 24 * 3600) == (

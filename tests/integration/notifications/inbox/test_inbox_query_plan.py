@@ -21,9 +21,9 @@ _MANY_NOTICES = """
 
 async def test_a_page_of_a_long_inbox_is_read_from_the_index(office: Office) -> None:
     unit = await office.member()
-    async with office.database.begin() as work:
-        await work.run(text(_MANY_NOTICES), version=office.register.version, count=LONG)
-        await work.run(text("ANALYZE notices"))
+    async with office.database.begin() as tx:
+        await tx.run(text(_MANY_NOTICES), version=office.register.version, count=LONG)
+        await tx.run(text("ANALYZE notices"))
     plan = await _plan(office, unit)
     assert "Index Scan Backward using ix_notices_issued_at_id" in plan
     assert "Sort" not in plan
@@ -35,5 +35,5 @@ async def _plan(office: Office, unit: str) -> str:
     page: Any = store.inbox(frozenset()).limit(51).params(member_id=unit)
     dialect = office.database.engine.dialect
     statement = page.compile(dialect=dialect, compile_kwargs={"literal_binds": True})
-    async with office.database.read() as reading:
-        return "\n".join(line for (line,) in await reading.rows(text(f"EXPLAIN {statement}")))
+    async with office.database.read() as db:
+        return "\n".join(line for (line,) in await db.rows(text(f"EXPLAIN {statement}")))

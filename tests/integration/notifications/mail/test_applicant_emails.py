@@ -45,11 +45,11 @@ def service(service: Service, box: Mailbox) -> Service:
 async def news(office: Office, id: str | None = None, **changes: str) -> Envelope:
     """Tell notifications of an application, in office hours. ``id``: of the event."""
     await office.go_to_office_hours()
-    async with office.database.begin() as work:
-        now = work.now
+    async with office.database.begin() as tx:
+        now = tx.now
     event = announced(ApplicationAdvanced, email=ADDRESS, **changes)
     made = envelope(event, id=id or new_id("evt"), sequence=1, time=now)
-    await hear(office.database, office.service.reactions, [made])
+    await hear(office.database, office.service.handlers, [made])
     return made
 
 
@@ -57,7 +57,7 @@ async def test_an_applicant_gets_one_email_with_a_link_to_the_application(
     office: Office, box: Mailbox
 ) -> None:
     event = await news(office, stage="returned")
-    await hear(office.database, office.service.reactions, [event])
+    await hear(office.database, office.service.handlers, [event])
     assert await office.run_timer("send_letters") == 1
     (email,) = box.to(ADDRESS)
     assert str(email["Subject"]).startswith("加入申请：")
@@ -159,7 +159,7 @@ async def test_old_letters_are_deleted(office: Office) -> None:
     await office.run_timer("send_letters")
     assert await office.run_timer("delete_old_letters") == 0
     await office.advance(timedelta(days=100))
-    assert await office.run_timer("delete_old_letters") == 1
+    assert await office.run_timer("delete_old_emails") == 1
     assert await office.scalar("SELECT count(*) FROM letters") == 0
 
 
@@ -183,9 +183,9 @@ async def test_the_former_contact_address_hears_that_another_one_took_its_place(
     for number, address in enumerate(("old@unit.example", "new@unit.example", "new@unit.example")):
         contact = Contact(member_id=unit, email=address)
         event = ContactsAnnounced(contacts_id="con_1", contacts=[contact])
-        async with office.database.begin() as work:
-            made = envelope(event, id=new_id("evt"), sequence=number + 1, time=work.now)
-        await hear(office.database, office.service.reactions, [made])
+        async with office.database.begin() as tx:
+            made = envelope(event, id=new_id("evt"), sequence=number + 1, time=tx.now)
+        await hear(office.database, office.service.handlers, [made])
     assert await office.run_timer("send_letters") == 1
     (email,) = box.received
     assert email["To"] == "old@unit.example"

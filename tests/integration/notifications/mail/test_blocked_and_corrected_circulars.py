@@ -46,10 +46,10 @@ def text_of(email: EmailMessage) -> str:
 
 async def told(office: Office) -> None:
     """Handle the service's own events, and send its letters."""
-    async with office.database.begin() as work:
-        rows = await work.rows("SELECT body FROM outgoing_events ORDER BY sequence")
+    async with office.database.begin() as tx:
+        rows = await tx.rows("SELECT body FROM outgoing_events ORDER BY sequence")
     own = [Envelope.model_validate_json(row.body) for row in rows]
-    await hear(office.database, office.service.reactions, own)
+    await hear(office.database, office.service.handlers, own)
     await office.run_timer("send_letters")
 
 

@@ -59,9 +59,9 @@ async def test_email_of_the_night_waits_for_the_morning_and_webhooks_do_not(offi
     async with mailing(office) as (owners, box):
         unit = await at(owners, "a@unit.example")
         await owners.endpoint(unit)
-        async with office.database.begin() as work:
-            two = morning_of(work.today + timedelta(days=1), work.zone) - timedelta(hours=7)
-            span = two - await machine_now(work)
+        async with office.database.begin() as tx:
+            two = morning_of(tx.today + timedelta(days=1), tx.zone) - timedelta(hours=7)
+            span = two - await machine_now(tx)
         await office.advance(span)
         await office.issue()
         await owners.idle()
@@ -89,8 +89,8 @@ async def test_a_notice_arrives_once_as_text_and_html(office: Office) -> None:
         assert (addressee["email_at"] is None, addressee["webhook_at"]) == (False, None)
         file = await office.secretary.ask("GET", path, headers={"Accept": "text/csv"}, expect=200)
         assert file.text.splitlines()[1].split(",")[0] == addressee["member_id"]
-        async with office.database.begin() as work:
-            issued = f"Issued on: {work.today}"
+        async with office.database.begin() as tx:
+            issued = f"Issued on: {tx.today}"
         for wording in (circular["title"]["zh"], circular["body"]["zh"], issued, "/zh/inbox/ntc_"):
             assert wording in text
             assert wording in html
@@ -283,13 +283,13 @@ async def test_addresses_that_the_first_release_disabled_get_their_email_again(
         await office.issue()
         await owners.idle()
         assert box.received == []
-        async with office.database.begin() as work:
-            assert await enable_unproven_addresses(work) == 1
+        async with office.database.begin() as tx:
+            assert await enable_unproven_addresses(tx) == 1
         await office.issue()
         await owners.idle()
         assert len(box.to("a@unit.example")) == 1
-        async with office.database.begin() as work:
-            assert await enable_unproven_addresses(work) == 0
+        async with office.database.begin() as tx:
+            assert await enable_unproven_addresses(tx) == 0
 
 
 async def refused_by_unit(office: Office) -> dict[str, str]:
@@ -346,5 +346,5 @@ async def test_a_daily_limit_uses_up_no_attempts_and_marks_no_address(office: Of
 
 
 async def mail_refused(office: Office) -> Any:
-    async with office.database.read() as reading:
-        return await reading.value(GAUGES["mail_refused"][1])
+    async with office.database.read() as db:
+        return await db.value(GAUGES["mail_refused"][1])

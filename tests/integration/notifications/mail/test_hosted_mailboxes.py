@@ -15,7 +15,7 @@ from pydantic import SecretStr
 from services.notifications.mail.domain.bounces import returned_by
 from services.notifications.mail.outbound import Mailer
 from services.notifications.mail.usecases.breaker import watch_mailbox
-from services.notifications.mail.usecases.letters import HOME, write_at_once
+from services.notifications.mail.usecases.emails import HOME, write_at_once
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from services.signin.by_mail import create_provider
@@ -167,8 +167,8 @@ async def test_refusals_between_deliveries_count_against_their_recipients(office
         service = notifications(mail.settings, SUITE)
         for number in range(12):
             mail.box.refusals = {"DATA": "554 DT:SPM"} if number % 4 else {}
-            async with office.database.begin() as work:
-                await write_at_once(work, str(number), f"{number}@unit.example", [("a", "b")], HOME)
+            async with office.database.begin() as tx:
+                await write_at_once(tx, str(number), f"{number}@unit.example", [("a", "b")], HOME)
             await run_timer(service, office.database, "send_letters")
         assert not (await mail.alarm())["is_refusing"]
 
@@ -192,8 +192,8 @@ async def test_a_server_that_has_barred_us_gets_few_connections(
     async with sending(office, Provider(greeting=BARRED)) as mail:
         await mail.circular_to(150)
         await mail.rests()
-        async with office.database.begin() as work:
-            await write_at_once(work, "letter", "person@unit.example", [("a", "b")], HOME)
+        async with office.database.begin() as tx:
+            await write_at_once(tx, "letter", "person@unit.example", [("a", "b")], HOME)
         service = notifications(mail.settings, SUITE)
         assert await run_timer(service, office.database, "send_letters") == 0
         visitors = [f"visitor{number}@unit.example" for number in range(10)]
@@ -261,7 +261,7 @@ async def test_what_visitors_type_at_sign_in_stops_no_email(office: Office, tmp_
 
 @pytest.mark.parametrize("encoding", ["gbk", "utf-8"])
 @pytest.mark.parametrize(
-    ("where", "reply", "status", "fault"),
+    ("where", "reply", "status", "error"),
     [
         ("DATA", "250 邮件已进入队列", 250, None),
         (RECIPIENT, "550 用户不存在", 550, None),
@@ -270,14 +270,14 @@ async def test_what_visitors_type_at_sign_in_stops_no_email(office: Office, tmp_
     ],
     ids=["delivered", "recipient", "sender", "greeting"],
 )
-async def test_replies_in_chinese_are_read(encoding, where, reply, status, fault) -> None:
+async def test_replies_in_chinese_are_read(encoding, where, reply, status, error) -> None:
     provider = Provider(encoding=encoding, greeting=reply if where == "greeting" else None)
     async with mailbox(protocol=provider) as box:
         box.refusals[where] = reply
         mailer = Mailer(MailPool(box.url))
         answer = await mailer.send(SENDER, RECIPIENT, EMAIL)
         mailer.close()
-    assert (answer.status, answer.body.decode(), answer.mailbox_fault) == (status, reply[4:], fault)
+    assert (answer.status, answer.body.decode(), answer.mailbox_fault) == (status, reply[4:], error)
 
 
 def test_a_bounce_in_gbk_is_read() -> None:

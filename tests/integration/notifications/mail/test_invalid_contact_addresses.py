@@ -55,17 +55,17 @@ Diagnostic-Code: smtp; {answer}
 async def told(office: Office) -> list[dict[str, Any]]:
     """What the registrars have been told, after the timer has run twice."""
     for _ in range(2):
-        async with office.database.begin() as work:
-            await tell_of_missing_contacts(work)
+        async with office.database.begin() as tx:
+            await tell_of_missing_contacts(tx)
     found = await office.scalar(TOLD, type=ContactUnreachable.type)
     return list(found or [])
 
 
 async def let_pass(office: Office, span: timedelta) -> None:
     """Move what is known of mail servers into the past, because machine time cannot be advanced."""
-    async with office.database.begin() as work:
+    async with office.database.begin() as tx:
         for statement in TIME_PASSES:
-            await work.run(text(statement).bindparams(bindparam("span", type_=Interval)), span=span)
+            await tx.run(text(statement).bindparams(bindparam("span", type_=Interval)), span=span)
 
 
 async def tomorrow(owners: Owners, comes_back: str | None = None) -> None:
@@ -92,14 +92,14 @@ async def test_registrars_hear_of_an_address_with_the_code_for_it_at_once(office
         await office.issue()
         await owners.idle()
         (event,) = await told(office)
-        async with office.database.begin() as work:
-            assert event["since"] == str(civil_day(work.now, work.zone) - timedelta(days=1))
+        async with office.database.begin() as tx:
+            assert event["since"] == str(civil_day(tx.now, tx.zone) - timedelta(days=1))
         assert (event["member_id"], event["email"]) == (unit, DEAD)
         assert event["legal_name_zh"] == f"示例{unit[-4:]}公司"
 
         (address,) = (await owners.of(unit).get("/v1/webhook-endpoints"))["items"]
-        async with office.database.begin() as work:
-            await enable_address(work, address["id"])
+        async with office.database.begin() as tx:
+            await enable_address(tx, address["id"])
         await office.issue()
         await owners.idle()
         assert len(await told(office)) == 2, "it was enabled, but is dead still"

@@ -10,7 +10,7 @@ from pydantic import SecretStr
 
 from services.notifications.delivery.usecases.issuing import give_notice_of_announcement
 from services.notifications.endpoints.store import machine_now
-from services.notifications.mail.usecases.mandate_letters import NEWS
+from services.notifications.mail.usecases.mandate_emails import NEWS
 from services.notifications.notices.wording import announcement_of
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
@@ -58,7 +58,7 @@ def named(address: str) -> Subject:
 async def send(office: Office) -> int:
     """Hear of all changes of the register, again if need be, and send what is due."""
     changes = office.register.announced(office.register.changes)
-    await hear(office.database, office.service.reactions, changes)
+    await hear(office.database, office.service.handlers, changes)
     return await office.run_timer("send_letters")
 
 
@@ -82,8 +82,8 @@ async def test_who_is_appointed_by_address_gets_one_email(office: Office, box: M
     assert ": vote, read and acknowledge circulars." in text
     assert "：投票、阅读和确认通函。" in text
 
-    async with office.database.begin() as work:
-        await start_over(work)
+    async with office.database.begin() as tx:
+        await start_over(tx)
     assert await send(office) == 0, "the register arrives again"
     assert len(box.received) == 2
 
@@ -167,18 +167,18 @@ async def failures(office: Office) -> int:
 
 async def tell_officers(office: Office, role: Role) -> None:
     """Put a notice into the inbox of a role."""
-    async with office.database.begin() as work:
+    async with office.database.begin() as tx:
         event = announced(WorkWaits, role=role)
-        announcement = announcement_of(event, work.zone)
-        await give_notice_of_announcement(work, announcement, new_id("evt"), "")
+        announcement = announcement_of(event, tx.zone)
+        await give_notice_of_announcement(tx, announcement, new_id("evt"), "")
 
 
 async def emails_of_the_morning(office: Office, box: Mailbox, days: int) -> list[str]:
     """To whom e-mail goes at half past nine in some days. The timer runs twice."""
-    async with office.database.begin() as work:
-        now = await machine_now(work)
-        day = civil_day(now, work.zone) + timedelta(days=days)
-        half_past = morning_of(day, work.zone) + timedelta(minutes=30)
+    async with office.database.begin() as tx:
+        now = await machine_now(tx)
+        day = civil_day(now, tx.zone) + timedelta(days=days)
+        half_past = morning_of(day, tx.zone) + timedelta(minutes=30)
     box.received.clear()
     await office.advance(half_past - now)
     for _ in range(2):
@@ -226,14 +226,14 @@ async def test_officers_hear_in_the_morning_that_a_notice_waits(
 
 async def test_whose_mandate_was_ended_hears_of_it(office: Office, box: Mailbox) -> None:
     await office.go_to_office_hours()
-    async with office.database.begin() as work:
-        office.register.now = work.now
+    async with office.database.begin() as tx:
+        office.register.now = tx.now
     unit = office.register.accede()
     mandate = office.register.appoint(unit, named("zhang@unit.example"))
     assert await send(office) == 1
     office.register.remove(unit, mandate)
     changes = office.register.announced(office.register.changes[-1:])
-    await hear(office.database, office.service.reactions, changes)
+    await hear(office.database, office.service.handlers, changes)
     await office.go_to_office_hours(2)
     assert await office.run_timer("send_letters") == 1
     _, email = box.to("zhang@unit.example")
@@ -245,15 +245,15 @@ async def test_who_becomes_the_legal_representative_is_not_told_of_an_end(
 ) -> None:
     """The new mandate replaces the former one of the same person."""
     await office.go_to_office_hours()
-    async with office.database.begin() as work:
-        office.register.now = work.now
+    async with office.database.begin() as tx:
+        office.register.now = tx.now
     unit = office.register.accede()
     mandate = office.register.appoint(unit, named("zhang@unit.example"), Scope.VOTE)
     assert await send(office) == 1
     office.register.remove(unit, mandate)
     office.register.appoint(unit, named("zhang@unit.example"))
     for change in office.register.announced(office.register.changes[-2:]):
-        await hear(office.database, office.service.reactions, [change])
+        await hear(office.database, office.service.handlers, [change])
     await office.go_to_office_hours(2)
     assert await office.run_timer("send_letters") == 1
     assert [str(email["Subject"])[:5] for email in box.received] == ["您可以代表", "您可以代表"]

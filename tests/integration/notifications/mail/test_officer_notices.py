@@ -78,7 +78,7 @@ async def test_a_person_from_outside_is_called_by_email_unless_dismissed_before_
         await enter_officer(office, sub, case=new_id("cas"))
         call = announced(OutsiderAwaited, email=sub)
         news = envelope(call, id=new_id("evt"), sequence=1, time=office.register.now)
-        await hear(office.database, office.service.reactions, [news])
+        await hear(office.database, office.service.handlers, [news])
     await enter_officer(office, WANG)
     assert await emails_of_the_morning(office, box, 1) == [LI]
 
@@ -88,5 +88,5 @@ async def test_a_person_who_reported_and_is_no_officer_gets_an_email(
 ) -> None:
     told = announced(ReporterAddressed, email=NEW)
     news = envelope(told, id=new_id("evt"), sequence=1, time=office.register.now)
-    await hear(office.database, office.service.reactions, [news])
+    await hear(office.database, office.service.handlers, [news])
     assert await emails_of_the_morning(office, box, 1) == [NEW]

@@ -38,10 +38,10 @@ from tests.integration.notifications.delivery.owners import CIRCULAR, IDLE
 from tests.integration.notifications.mail.test_mandate_and_officer_emails import failures, named
 from tests.support.announcements import announced
 from tests.support.eventually import eventually
-from tests.support.keeping import keeping
 from tests.support.mailbox import Mailbox, mailbox
 from tests.support.parts import hear
 from tests.support.suite import SUITE
+from tests.support.supervised import supervised
 
 pytestmark = pytest.mark.slow
 
@@ -85,7 +85,7 @@ class Unit:
                 self._sequences.get(event.aggregate_id, 0) + 1
             )
             made = envelope(event, id=new_id("evt"), sequence=sequence, time=self.register.now)
-            await hear(self.office.database, self.office.service.reactions, [made])
+            await hear(self.office.database, self.office.service.handlers, [made])
 
     async def has_contact(self, address: str) -> None:
         contacts = [Contact(member_id=self.id, email=address)]
@@ -118,9 +118,9 @@ class Unit:
         return {name: sorted(some) for name, some in found.items()}
 
     async def goes_to_the_night(self) -> None:
-        async with self.office.database.begin() as work:
-            two = morning_of(work.today + timedelta(days=1), work.zone) - timedelta(hours=7)
-            span = two - await machine_now(work)
+        async with self.office.database.begin() as tx:
+            two = morning_of(tx.today + timedelta(days=1), tx.zone) - timedelta(hours=7)
+            span = two - await machine_now(tx)
         await self.office.advance(span)
 
 
@@ -138,7 +138,7 @@ async def unit(office: Office, box: Mailbox) -> AsyncIterator[Unit]:
     await unit.hears()
     await office.run_timer("send_letters")
     box.received.clear()
-    async with keeping(*(partial(w.run, office.database) for w in office.service.workers)):
+    async with supervised(*(partial(w.run, office.database) for w in office.service.workers)):
         yield unit
 
 
@@ -367,16 +367,16 @@ async def test_the_last_contact_address_hears_of_a_case_once_unless_it_is_for_ot
 
 
 async def test_after_the_alarm_about_a_withdrawal_one_letter_says_how_it_ended(unit: Unit) -> None:
-    async def letters_after(*changes: str) -> int:
+    async def emails_after(*changes: str) -> int:
         await unit.hears(*(announced(MemberRecordChanged, unit.id, changes=[c]) for c in changes))
         return len((await unit.mail())["boss"])
 
     again = ["withdrawal_retraction", "withdrawal"] * 2
-    assert await letters_after("withdrawal") == 1
-    assert await letters_after(*again, "withdrawal_retraction") == 1
-    assert await letters_after("contact") == 2, "another change neither waits nor replaces it"
+    assert await emails_after("withdrawal") == 1
+    assert await emails_after(*again, "withdrawal_retraction") == 1
+    assert await emails_after("contact") == 2, "another change neither waits nor replaces it"
     await unit.office.go_to_office_hours(2)
-    assert await letters_after() == 3
+    assert await emails_after() == 3
     text, _ = (part.get_content() for part in unit.box.received[-1].iter_parts())
     assert "the withdrawal was taken back" in text
 
@@ -410,7 +410,7 @@ async def test_old_news_that_is_handled_again_is_not_sent_to_the_last_address(un
     long_ago = unit.register.now - timedelta(days=200)
     news = announced(MatterUpdated, unit.id)
     made = envelope(news, id=least_id("evt", long_ago), sequence=1, time=long_ago)
-    await hear(unit.office.database, unit.office.service.reactions, [made])
+    await hear(unit.office.database, unit.office.service.handlers, [made])
     await unit.office.go_to_office_hours(4)
     await unit.mail()
     assert unit.box.to("office@unit.example") == []

@@ -29,7 +29,7 @@ def trusted(tmp_path: Path) -> Authority:
     return authority(tmp_path, datetime.fromtimestamp(tmp_path.stat().st_mtime, UTC))
 
 
-class Door:
+class AdmissionControl:
     """Lets everyone in, and remembers the passwords."""
 
     def __init__(self) -> None:
@@ -48,8 +48,8 @@ def with_password(url: str) -> str:
 async def test_a_server_without_encryption_gets_no_password(
     caplog: pytest.LogCaptureFixture,
 ) -> None:
-    door = Door()
-    async with mailbox(auth_callback=door, auth_require_tls=False) as box:
+    admission = AdmissionControl()
+    async with mailbox(auth_callback=admission, auth_require_tls=False) as box:
         settings = NotificationsSettings(
             smtp_url=SecretStr(with_password(box.url)), mail_from=SENDER
         )
@@ -57,14 +57,14 @@ async def test_a_server_without_encryption_gets_no_password(
             await check_mail_server(settings, SuiteSettings())
         answer = await Mailer(MailPool(with_password(box.url))).send(SENDER, RECIPIENT, EMAIL)
     assert answer.outcome is AttemptOutcome.FAULT
-    assert (door.passwords, box.received) == ([], [])
+    assert (admission.passwords, box.received) == ([], [])
     assert "NOTIFICATIONS_SMTP_URL" in caplog.text
     assert "hunter2" not in f"{refusal.value}{caplog.text}"
 
 
 async def test_a_code_to_sign_in_is_not_sent_with_a_readable_password(tmp_path: Path) -> None:
-    door = Door()
-    async with mailbox(auth_callback=door, auth_require_tls=False) as box:
+    admission = AdmissionControl()
+    async with mailbox(auth_callback=admission, auth_require_tls=False) as box:
         mail = NotificationsSettings(smtp_url=SecretStr(with_password(box.url)), mail_from=SENDER)
         provider = create_provider(
             tmp_path / "key.json", SuiteSettings(public_url=URL), mail, NO_API
@@ -74,16 +74,16 @@ async def test_a_code_to_sign_in_is_not_sent_with_a_readable_password(tmp_path: 
             transport=httpx.ASGITransport(provider), base_url=URL
         ) as visitor:
             page = await visitor.post(form, data={"address": RECIPIENT})
-    assert (page.status_code, door.passwords, box.received) == (503, [], [])
+    assert (page.status_code, admission.passwords, box.received) == (503, [], [])
 
 
 async def test_the_password_is_sent_after_starttls(trusted: Authority) -> None:
-    door = Door()
-    async with mailbox(auth_callback=door, tls_context=trusted.serving("localhost")) as box:
+    admission = AdmissionControl()
+    async with mailbox(auth_callback=admission, tls_context=trusted.serving("localhost")) as box:
         mailer = Mailer(MailPool(with_password(box.url), trusted.trusting()))
         answer = await mailer.send(SENDER, RECIPIENT, EMAIL)
         mailer.close()
-    assert (answer.outcome, door.passwords) == (AttemptOutcome.DELIVERED, [b"hunter2"])
+    assert (answer.outcome, admission.passwords) == (AttemptOutcome.DELIVERED, [b"hunter2"])
 
 
 async def test_a_wrong_password_and_a_server_that_is_away_are_faults_of_the_mailbox(

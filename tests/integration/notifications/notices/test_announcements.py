@@ -51,12 +51,12 @@ class Amendments:
 
     async def deliver(self, *envelopes: Envelope) -> None:
         """Deliver envelopes unchanged, so that a test can repeat or reorder them."""
-        await hear(self.office.database, self.office.service.reactions, envelopes)
+        await hear(self.office.database, self.office.service.handlers, envelopes)
 
     async def try_again(self) -> None:
         """End the backoff of all waiting events and handle them again."""
-        async with self.office.database.begin() as work:
-            await work.run(text("UPDATE incoming_events SET next_attempt_at = now()"))
+        async with self.office.database.begin() as tx:
+            await tx.run(text("UPDATE incoming_events SET next_attempt_at = now()"))
         await self.deliver()
 
 
@@ -73,8 +73,8 @@ async def kinds_in(office: Office, unit: str) -> list[str]:
 
 async def forget_events(office: Office) -> None:
     """Delete the handled events, as it happens after 400 days."""
-    async with office.database.begin() as work:
-        await work.run(text("DELETE FROM incoming_events"))
+    async with office.database.begin() as tx:
+        await tx.run(text("DELETE FROM incoming_events"))
 
 
 async def status_of_events(office: Office) -> Any:

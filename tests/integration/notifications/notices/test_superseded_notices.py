@@ -25,10 +25,10 @@ async def later(unit: Unit, name: str) -> list[str]:
     """The texts that an address has got, after all that waited has left."""
     await unit.waits()
     await unit.office.go_to_office_hours(2)
-    async with unit.office.database.begin() as work:
+    async with unit.office.database.begin() as tx:
         for statement in DUE_NOW:
-            await work.run(statement)
-        work.wakes.add(Topic.DELIVERIES)
+            await tx.run(statement)
+        tx.wakes.add(Topic.DELIVERIES)
     await unit.mail()
     return [next(e.iter_parts()).get_content() for e in unit.box.to(f"{name}@unit.example")]
 

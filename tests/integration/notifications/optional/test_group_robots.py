@@ -100,7 +100,7 @@ async def test_a_group_reads_only_how_a_slip_ended(office: Office, trusted: Auth
         for sequence, change in enumerate(["withdrawal", "withdrawal_retraction"] * 3, 1):
             event = announced(MemberRecordChanged, unit, changes=[change])
             made = envelope(event, id=new_id("evt"), sequence=sequence, time=office.register.now)
-            await hear(office.database, office.service.reactions, [made])
+            await hear(office.database, office.service.handlers, [made])
         await owners.idle()
         await owners.make_due()
         (text,) = group.texts
@@ -215,9 +215,9 @@ async def test_notices_of_the_night_wait_for_the_morning_and_codes_do_not(
 ) -> None:
     unit, group = await office.member(), Group(WECOM)
     async with posting(office, trusted, group) as owners:
-        async with office.database.begin() as work:
-            night = morning_of(work.today + timedelta(days=1), work.zone) - timedelta(hours=7)
-            span = night - await machine_now(work)
+        async with office.database.begin() as tx:
+            night = morning_of(tx.today + timedelta(days=1), tx.zone) - timedelta(hours=7)
+            span = night - await machine_now(tx)
         await office.advance(span)
         made = await add(owners, unit, group)
         await confirm(owners, unit, made, group)

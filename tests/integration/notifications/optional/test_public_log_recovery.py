@@ -14,7 +14,7 @@ from shared.service import Service
 from tests.integration.deploy.backups.test_backup import on_empty_databases
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
-from tests.support.public_log import SEED, office_with_log, publish, stranger
+from tests.support.public_log import SEED, monitor, office_with_log, publish
 from tests.support.topologies import ServiceProcess
 
 pytestmark = pytest.mark.slow
@@ -36,7 +36,7 @@ async def test_each_entry_is_there_once_although_signing_processes_are_killed(
     """Two processes sign, and one after the other is killed. Each look at the log fails if it contradicts an earlier one."""
     draw = random.Random(31)
     async with office_with_log(service) as office:
-        person, issued = stranger(office), list[str]()
+        person, issued = monitor(office), list[str]()
         unit = await office.member()
         await publish(office)
 
@@ -65,9 +65,9 @@ async def test_a_new_key_signs_beside_the_old_one_until_that_is_removed(service:
         async with office_with_log(service, *seeds) as office:
             await publish(office)
             for seed in seeds:
-                await stranger(office, seed=seed).look()
+                await monitor(office, seed=seed).look()
             known = {key["verifier"] for key in (await office.public.get("/v1/log"))["keys"]}
-    assert known == {stranger(office, seed=seed).verifier for seed in (SEED, OTHER_SEED)}
+    assert known == {monitor(office, seed=seed).verifier for seed in (SEED, OTHER_SEED)}
 
 
 async def test_a_restored_log_goes_on_openly(
@@ -78,7 +78,7 @@ async def test_a_restored_log_goes_on_openly(
         await office.member()
         await office.issue()
         await publish(office)
-        saved = await stranger(office).look()
+        saved = await monitor(office).look()
         signed = (await office.public.ask("GET", "/v1/log/1/checkpoint", expect=200)).content
         await backup(tmp_path / "saved.zip", [service])
         await office.issue()
@@ -90,7 +90,7 @@ async def test_a_restored_log_goes_on_openly(
         await publish(office)
         log = await office.public.get("/v1/log")
         assert log["url"].endswith("/v1/log/2")
-        entries = await stranger(office, series=2).look()
+        entries = await monitor(office, series=2).look()
     assert entries[: len(saved) + 1] == [
         *saved,
         f"log/1 {hashlib.sha256(signed).hexdigest()}".encode(),

@@ -28,7 +28,7 @@ async def merge(office: Office, unit: str, successor: str) -> None:
     ended = envelope(
         office.register.changes[-1], id=new_id("evt"), sequence=1, time=office.register.now
     )
-    await hear(office.database, office.service.reactions, [ended])
+    await hear(office.database, office.service.handlers, [ended])
 
 
 async def test_petitions_are_forwarded_together_and_answered(office: Office) -> None:

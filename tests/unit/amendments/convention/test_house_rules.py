@@ -86,7 +86,7 @@ def test_a_term_for_keeping_is_not_set_until_the_office_sets_it_and_can_be_lifte
     key = "keeping.contacts"
     is_set = rulebook_with(REFERENCE_RULEBOOK, [SetRule(key, Term(months=24))], {"house"})
     lifted = rulebook_with(is_set, [SetRule(key, Term())], {"house"})
-    terms = [one.keeping_term(key) for one in (REFERENCE_RULEBOOK, is_set, lifted)]
+    terms = [one.retention_term(key) for one in (REFERENCE_RULEBOOK, is_set, lifted)]
     assert terms == [None, Term(months=24), None]
     assert changes_between(is_set, lifted) == (
         Change(key, Text("24个月", "24 months"), Text("未设定", "not set")),

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from services.amendments.founding.domain.founding import Founding, begin
-from services.amendments.founding.domain.founding_letters import (
-    letters_about_list,
-    letters_about_text,
+from services.amendments.founding.domain.founding_emails import (
+    emails_about_list,
+    emails_about_text,
 )
 from services.amendments.founding.domain.founding_list import listed_units
 from services.amendments.founding.errors import ListNotAcceptable, SectorGone
@@ -31,8 +31,8 @@ def named(*rows: str) -> Founding:
 def told(earlier: Founding, *rows: str) -> set[tuple[str, str]]:
     later = named(*rows)
     later.replace_earlier(earlier)
-    letters = letters_about_list(earlier.units, later)
-    return {(one.address.partition("@")[0], one.reason) for one in letters}
+    emails = emails_about_list(earlier.units, later)
+    return {(one.address.partition("@")[0], one.reason) for one in emails}
 
 
 @pytest.mark.parametrize("between", ["\t", ","])
@@ -107,8 +107,8 @@ def test_a_signature_does_not_count_for_a_list_that_is_exchanged_step_by_step(
         friends = [row(n, signs_in="friend@tea.example") for n in range(kept, 6) if takes_over]
         earlier, founding = founding, named(*map(row, range(kept)), *friends)
         founding.replace_earlier(earlier)
-        letters = letters_about_list(earlier.units, founding)
-        reasons += [one.reason for one in letters if one.address == "u0@tea.example"]
+        emails = emails_about_list(earlier.units, founding)
+        reasons += [one.reason for one in emails if one.address == "u0@tea.example"]
     assert reasons == ["list_changed", "list_changed", "asked"]
     assert founding.unsigned == founding.units
 
@@ -117,7 +117,7 @@ def test_a_unit_whose_sector_is_gone_signs_only_when_it_is_named_again() -> None
     founding = named(row(1), row(2, "贸易"))
     rulebook = Rulebook(2, tuple(REFERENCE_RULEBOOK.entries.values()), SECTORS[:1])
     founding.change_text("e" * 64, rulebook, NOW)
-    assert [one.address for one in letters_about_text(founding)] == ["u1@tea.example"]
+    assert [one.address for one in emails_about_text(founding)] == ["u1@tea.example"]
     with pytest.raises(SectorGone):
         sign(founding, "u2@tea.example")
     assert told(founding, row(1), row(2)) == {("u2", "asked")}

@@ -13,7 +13,7 @@ def test_the_verifier_and_the_service_get_the_same_result(units: int, data: st.D
     vote = st.tuples(st.integers(0, units - 1), st.sampled_from(Choice))
     ballot = a_counted_ballot(units, data.draw(st.lists(vote, max_size=120)))
     verdict = recounted(ballot.record, receipts=ballot.receipts, seal=ballot.proposal.seal)
-    assert verdict.faults == []
+    assert verdict.errors == []
     tally = ballot.proposal.tally
     assert tally is not None
     assert (verdict.consenting, verdict.needed) == (tally.consenting, tally.needed)

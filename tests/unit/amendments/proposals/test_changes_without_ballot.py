@@ -151,8 +151,8 @@ def test_the_record_says_that_there_are_no_votes_and_shows_a_change() -> None:
     assert "no votes to recount" in lines[0]
     assert "2027-03-01 by one officer" in lines[1]
     assert not verify_entry.run(record, "0" * 64)[0]
-    _, faults = verify_entry.run(record.replace(b'"for":20', b'"for":19'))
-    assert len(faults[1:]) == 2
+    _, errors = verify_entry.run(record.replace(b'"for":20', b'"for":19'))
+    assert len(errors[1:]) == 2
     assert not verify_entry.run(record.replace(b'"tally"', b'"other"'))[0]
-    holds, (said,) = verify.run(record)
-    assert (holds, "no votes to recount" in said) == (False, True), "alone, it cannot check this"
+    holds, (text,) = verify.run(record)
+    assert (holds, "no votes to recount" in text) == (False, True), "alone, it cannot check this"

@@ -139,10 +139,10 @@ def test_no_line_is_lost_no_id_comes_twice_and_nothing_is_left_to_decide(page: s
     first = checked(page)[0]
     assert letters(first) == letters(page)
     decided = re.sub(r"(?m)^\? ", "", first)
-    again, faults = checked(decided)
+    again, errors = checked(decided)
     assert again == decided
-    assert set(faults.values()) <= {TOO_DEEP}
-    if not faults:
+    assert set(errors.values()) <= {TOO_DEEP}
+    if not errors:
         text = entered(page).text
         assert len(text.by_id) == len(text.provisions)
         kept = re.findall(r"w\d+w", re.sub("(?m)^// .*", "", decided))

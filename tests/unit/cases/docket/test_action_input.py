@@ -4,9 +4,15 @@ from datetime import date
 
 import pytest
 
-from services.cases.docket.domain.acts import Decision, Extension, Reconsideration, Said, Statement
+from services.cases.docket.domain.acts import (
+    ActionInput,
+    Decision,
+    Extension,
+    Reconsideration,
+    Statement,
+)
 from services.cases.docket.domain.lifecycle import Action
-from services.cases.docket.store.acts import as_json, filled, said_in
+from services.cases.docket.store.acts import as_json, filled, payload_in
 
 CASE = f"cas_{'0' * 32}"
 
@@ -14,8 +20,8 @@ CASE = f"cas_{'0' * 32}"
 def test_what_is_stored_is_read_as_the_class_of_its_action() -> None:
     stored = as_json(Decision("cancellation", date(2026, 10, 2)))
     assert stored == {"measure": "cancellation", "effective_on": "2026-10-02"}
-    assert said_in(CASE, Action.DECISION, stored) == Decision("cancellation", date(2026, 10, 2))
-    assert said_in(CASE, Action.NOTE, None) == Said()
+    assert payload_in(CASE, Action.DECISION, stored) == Decision("cancellation", date(2026, 10, 2))
+    assert payload_in(CASE, Action.NOTE, None) == ActionInput()
 
 
 def test_a_reconsideration_names_a_measure_only_if_it_changes_one() -> None:
@@ -24,7 +30,7 @@ def test_a_reconsideration_names_a_measure_only_if_it_changes_one() -> None:
 
 
 def test_entries_from_before_a_field_existed_have_its_default() -> None:
-    assert said_in(CASE, Action.RESPONSE, {}) == Statement(complete=False)
+    assert payload_in(CASE, Action.RESPONSE, {}) == Statement(complete=False)
 
 
 def test_a_request_with_a_field_of_another_name_is_refused() -> None:

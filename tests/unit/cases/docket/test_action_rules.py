@@ -117,7 +117,7 @@ def test_capacity_is_checked_before_status() -> None:
 
 
 @pytest.mark.parametrize(
-    ("measure", "said", "refusal"),
+    ("measure", "payload", "refusal"),
     [
         ("circular", ("replaced",), errors.HeavierOutcome),
         (None, ("annulled",), errors.HeavierOutcome),
@@ -140,7 +140,7 @@ def test_capacity_is_checked_before_status() -> None:
     ],
 )
 def test_reconsideration_with_an_invalid_outcome_is_refused(
-    measure: Any, said: Any, refusal: type[Refusal]
+    measure: Any, payload: Any, refusal: type[Refusal]
 ) -> None:
     """Art. 23."""
     matter = a_matter(
@@ -149,7 +149,7 @@ def test_reconsideration_with_an_invalid_outcome_is_refused(
         an_entry(Action.DECISION, Decision(measure), OFFICER),
         status=CaseStatus.RECONSIDERATION,
     )
-    asked = an_act(Action.RECONSIDERATION, Reconsideration(*said))
+    asked = an_act(Action.RECONSIDERATION, Reconsideration(*payload))
     with pytest.raises(refusal):
         check(matter, asked, frozenset({Capacity.REVIEWER}))
 

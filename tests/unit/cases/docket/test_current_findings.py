@@ -5,12 +5,12 @@ from dataclasses import replace
 import pytest
 
 from services.cases.docket.domain.acts import (
+    ActionInput,
     Decision,
     Discontinuance,
     Finding,
     Findings,
     Reconsideration,
-    Said,
     Service,
 )
 from services.cases.docket.domain.standing import Standing, standing_of
@@ -20,7 +20,7 @@ SERVED = Service([an_allegation(1, "art_13"), an_allegation(2, "art_14")])
 BOTH = {1: "art_13", 2: "art_14"}
 
 
-def after(*later: Said) -> Standing:
+def after(*later: ActionInput) -> Standing:
     """What stands if two breaches were found in entry 2."""
     return standing_of(enumerate([SERVED, Findings([a_finding(1), a_finding(2)]), *later], 1))
 

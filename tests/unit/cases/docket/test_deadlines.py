@@ -5,10 +5,10 @@ from zoneinfo import ZoneInfo
 
 from services.cases.docket.domain.acts import (
     NOTHING,
+    ActionInput,
     Extension,
     ExtensionRefusal,
     ExtensionRequest,
-    Said,
     Statement,
 )
 from services.cases.docket.domain.lifecycle import (
@@ -29,8 +29,8 @@ ZONE = ZoneInfo("Asia/Shanghai")
 ANSWER = "dispute.answer_term"
 
 
-def after(matter: Matter, action: Action, said: Said = NOTHING) -> dict[str, Deadline]:
-    changed = deadlines_after(matter, action, said, REFERENCE_RULEBOOK, NOW, ZONE)
+def after(matter: Matter, action: Action, payload: ActionInput = NOTHING) -> dict[str, Deadline]:
+    changed = deadlines_after(matter, action, payload, REFERENCE_RULEBOOK, NOW, ZONE)
     return {deadline.rule: deadline for deadline in changed}
 
 

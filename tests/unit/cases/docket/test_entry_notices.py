@@ -6,11 +6,11 @@ import pytest
 
 from services.cases.docket.domain.acts import (
     NOTHING,
+    ActionInput,
     Decision,
     Discontinuance,
     Due,
     Reconsideration,
-    Said,
 )
 from services.cases.docket.domain.lifecycle import DEADLINES, ORGAN_DEADLINES
 from services.cases.docket.domain.matter import Deadline
@@ -23,7 +23,7 @@ def running(word: str, day: int) -> Deadline:
 
 
 @pytest.mark.parametrize(
-    ("said", "outcome"),
+    ("payload", "outcome"),
     [
         (Decision("cancellation"), "cancellation"),
         (Decision(None), "no_measure"),
@@ -32,8 +32,8 @@ def running(word: str, day: int) -> Deadline:
         (NOTHING, None),
     ],
 )
-def test_each_end_of_a_case_has_an_outcome(said: Said, outcome: str | None) -> None:
-    assert outcome_of(said) == outcome
+def test_each_end_of_a_case_has_an_outcome(payload: ActionInput, outcome: str | None) -> None:
+    assert outcome_of(payload) == outcome
 
 
 def test_the_term_is_that_of_the_unit_and_not_of_the_organ() -> None:

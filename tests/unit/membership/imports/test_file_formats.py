@@ -43,13 +43,13 @@ def test_a_list_is_read_right_or_refused_with_the_cause(name: str) -> None:
     expected = EXPECTED[name]
     try:
         rows = read(given(f"lists/{name}"))
-        said = {row.line: " ".join(map(str, row.problems)) for row in rows if row.problems}
+        message = {row.line: " ".join(map(str, row.problems)) for row in rows if row.problems}
     except MemberListUnreadable as refusal:
-        rows, said = [], {1: str(refusal.facts["reason"])}
-    if expected["result"] == "read" or not said:
+        rows, message = [], {1: str(refusal.facts["reason"])}
+    if expected["result"] == "read" or not message:
         assert [shown(row) for row in rows] == expected["rows"]
         return
-    (line, reason), *others = said.items()
+    (line, reason), *others = message.items()
     assert not others
     assert line == expected.get("line", line)
     _, text = explained(reason)

@@ -70,7 +70,7 @@ def test_columns_can_be_in_any_order() -> None:
 
 
 @pytest.mark.parametrize(
-    ("header", "said"),
+    ("header", "text"),
     [
         (HEADER.replace("identifier,", ""), ["identifier: missing column"]),
         (HEADER + ",identifier", ["identifier: duplicate column"]),
@@ -78,9 +78,9 @@ def test_columns_can_be_in_any_order() -> None:
     ],
 )
 def test_missing_and_duplicate_columns_are_problems_of_the_header(
-    header: str, said: list[str]
+    header: str, text: list[str]
 ) -> None:
-    assert problems(header, GOOD) == {1: said}
+    assert problems(header, GOOD) == {1: text}
 
 
 @pytest.mark.parametrize("lines", [[""], ["", "  ", ""], [HEADER], [HEADER, "", ",,,,,,"]])
@@ -115,7 +115,7 @@ def test_a_sector_can_be_written_by_its_name() -> None:
 
 
 @pytest.mark.parametrize(
-    ("right", "wrong", "said"),
+    ("right", "wrong", "text"),
     [
         (IDENTIFIER, "911100006000373418", "identifier: check digit"),
         (IDENTIFIER, "9111", "identifier: length"),
@@ -135,12 +135,12 @@ def test_a_sector_can_be_written_by_its_name() -> None:
         ("2005-03-09", "2005-03-09,x", "too many columns"),
     ],
 )
-def test_each_problem_of_a_row_is_reported(right: str, wrong: str, said: str) -> None:
-    assert problems(HEADER, OTHER, GOOD.replace(right, wrong)) == {3: [said]}
+def test_each_problem_of_a_row_is_reported(right: str, wrong: str, text: str) -> None:
+    assert problems(HEADER, OTHER, GOOD.replace(right, wrong)) == {3: [text]}
 
 
 @pytest.mark.parametrize(
-    ("listed", "again", "said"),
+    ("listed", "again", "text"),
     [
         ("911100006000373418", "911100006000373418", None),
         ("911100006000373418", "9111 0000 6000 3734 18", None),
@@ -150,11 +150,11 @@ def test_each_problem_of_a_row_is_reported(right: str, wrong: str, said: str) ->
     ],
 )
 def test_a_wrong_check_digit_is_confirmed_by_repeating_the_identifier(
-    listed: str, again: str, said: str | None
+    listed: str, again: str, text: str | None
 ) -> None:
     (row,) = read(f"{HEADER},确认统一社会信用代码", f"{GOOD.replace(IDENTIFIER, listed)},{again}")
-    assert [str(problem) for problem in row.problems] == ([said] if said else [])
-    assert (row.entry and row.entry.identifier) == (None if said else listed)
+    assert [str(problem) for problem in row.problems] == ([text] if text else [])
+    assert (row.entry and row.entry.identifier) == (None if text else listed)
 
 
 def test_all_problems_of_a_row_are_reported_together() -> None:
@@ -249,7 +249,7 @@ def test_a_row_with_too_many_columns_is_reported_without_keeping_all_cells() -> 
 
 
 @pytest.mark.parametrize(
-    ("column", "cell", "said"),
+    ("column", "cell", "text"),
     [
         ("identifier", NotText.NUMBER, "identifier: a number, not text"),
         ("legal_name_zh", NotText.FAULT, "legal_name_zh: a spreadsheet error"),
@@ -260,12 +260,12 @@ def test_a_row_with_too_many_columns_is_reported_without_keeping_all_cells() -> 
     ],
 )
 def test_a_spreadsheet_cell_without_text_is_reported_with_its_type(
-    column: str, cell: Cell, said: str
+    column: str, cell: Cell, text: str
 ) -> None:
     cells: list[Cell] = [*GOOD.split(",")]
     cells[COLUMNS.index(column)] = cell
     (row,) = checked_rows(found_table([(1, COLUMNS), (2, cells)]), TODAY, KNOWN)
-    assert [str(problem) for problem in row.problems] == [said]
+    assert [str(problem) for problem in row.problems] == [text]
 
 
 def test_a_messy_list_has_exactly_the_expected_problems() -> None:

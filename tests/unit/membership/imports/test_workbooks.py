@@ -87,7 +87,7 @@ def test_a_day_is_a_date_cell_or_text_in_one_of_three_formats(day: object) -> No
 
 
 @pytest.mark.parametrize(
-    ("identifier", "said"),
+    ("identifier", "text"),
     [
         (911100006000373410, "identifier: a number, not text"),
         (9.11100006000373e17, "identifier: a number, not text"),
@@ -101,10 +101,10 @@ def test_a_day_is_a_date_cell_or_text_in_one_of_three_formats(day: object) -> No
         (None, "identifier: missing"),
     ],
 )
-def test_an_identifier_must_be_text(identifier: object, said: str) -> None:
+def test_an_identifier_must_be_text(identifier: object, text: str) -> None:
     """A spreadsheet number loses leading zeros and all digits after the fifteenth."""
     row = [*GOOD]
-    assert problems([*row[:2], identifier, *row[3:]]) == {2: [said]}
+    assert problems([*row[:2], identifier, *row[3:]]) == {2: [text]}
 
 
 def test_a_cell_that_is_too_long_is_a_problem_of_its_own_row_only() -> None:

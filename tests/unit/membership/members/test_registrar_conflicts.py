@@ -1,6 +1,6 @@
 """A registrar who holds a mandate of a unit is not the second one in its affairs."""
 
-from services.membership.register.domain.rules import kept_from_concerned
+from services.membership.register.domain.rules import withheld_from_concerned
 from shared.kernel.pending import OfficerIsConcerned
 
 BOTH = ["confirmation", "retraction"]
@@ -8,7 +8,7 @@ BOTH = ["confirmation", "retraction"]
 
 def test_a_concerned_registrar_loses_only_the_act_of_the_second_and_learns_why() -> None:
     earlier = OfficerIsConcerned()
-    allowed, withheld = kept_from_concerned(
+    allowed, withheld = withheld_from_concerned(
         "confirmation", BOTH, {"other": earlier}, is_concerned=True
     )
     assert allowed == ["retraction"]
@@ -17,9 +17,9 @@ def test_a_concerned_registrar_loses_only_the_act_of_the_second_and_learns_why()
 
 
 def test_a_registrar_without_an_interest_keeps_all_acts() -> None:
-    assert kept_from_concerned("confirmation", BOTH, {}, is_concerned=False) == (BOTH, {})
+    assert withheld_from_concerned("confirmation", BOTH, {}, is_concerned=False) == (BOTH, {})
 
 
 def test_an_act_that_is_not_possible_anyway_is_not_called_withheld() -> None:
-    found = kept_from_concerned("confirmation", ["retraction"], {}, is_concerned=True)
+    found = withheld_from_concerned("confirmation", ["retraction"], {}, is_concerned=True)
     assert found == (["retraction"], {})

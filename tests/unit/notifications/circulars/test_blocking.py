@@ -30,6 +30,6 @@ def test_a_block_leaves_the_rest_of_the_circular_readable() -> None:
 
 
 def test_the_reason_stands_in_the_place_of_a_text_in_both_languages() -> None:
-    said = instead_of_text("A draft.")
-    assert said.zh.endswith("理由：A draft.")
-    assert (said.en or "").endswith("Reason: A draft.")
+    text = instead_of_text("A draft.")
+    assert text.zh.endswith("理由：A draft.")
+    assert (text.en or "").endswith("Reason: A draft.")

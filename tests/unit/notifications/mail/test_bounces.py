@@ -111,8 +111,8 @@ def test_other_words_suggest_nothing(words: str) -> None:
 
 def test_an_address_that_looks_like_a_reason_is_none() -> None:
     recipient = "Final-Recipient: rfc822; unknown.user@unit.example"
-    said = "smtp; 550 <unknown.user@unit.example>: refused"
-    (returned,) = returned_by(report_of("5.0.0", said, recipient=recipient))
+    text = "smtp; 550 <unknown.user@unit.example>: refused"
+    (returned,) = returned_by(report_of("5.0.0", text, recipient=recipient))
     assert not returned.is_missing
 
 
@@ -134,8 +134,8 @@ def test_a_forwarded_email_comes_back_from_the_address_that_it_was_sent_to(
 
 
 def test_words_are_one_short_line_without_the_address() -> None:
-    said = "smtp; 550 5.7.1 <a@UNIT.example>\n  refused" + " x" * 500
-    (returned,) = returned_by(report_of("5.7.1", said))
+    text = "smtp; 550 5.7.1 <a@UNIT.example>\n  refused" + " x" * 500
+    (returned,) = returned_by(report_of("5.7.1", text))
     assert returned.words.startswith("5.7.1 smtp; 550 5.7.1 <…> refused x x")
     assert len(returned.words) <= 300
 

@@ -237,13 +237,13 @@ def test_silence_is_blamed_on_a_receiver_only_if_some_receiver_has_just_answered
 
 
 def test_failures_count_until_a_success_but_errors_of_gongyue_do_not() -> None:
-    refused, delivered, fault = (
+    refused, delivered, error = (
         AttemptOutcome.REFUSED,
         AttemptOutcome.DELIVERED,
         AttemptOutcome.FAULT,
     )
     assert failing_since(None, refused, NOW) == NOW
     assert failing_since(NOW, refused, NOW + DAY) == NOW
-    assert failing_since(NOW, fault, NOW + DAY) == NOW
-    assert failing_since(None, fault, NOW) is None
+    assert failing_since(NOW, error, NOW + DAY) == NOW
+    assert failing_since(None, error, NOW) is None
     assert failing_since(NOW, delivered, NOW + DAY) is None

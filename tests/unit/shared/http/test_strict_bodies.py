@@ -67,18 +67,18 @@ class StrictRoute(APIRoute):
             request = StrictRequest(request.scope, request.receive)
             try:
                 await request.json()
-            except UnreadableBody as fault:
-                status = 422 if fault.is_well_formed else 400
-                return JSONResponse({fault.pointer: fault.code}, status)
+            except UnreadableBody as error:
+                status = 422 if error.is_well_formed else 400
+                return JSONResponse({error.pointer: error.code}, status)
             return await handle(request)
 
         return answer
 
 
-async def invalid(_request: Request, fault: Exception) -> Response:
-    assert isinstance(fault, RequestValidationError)
-    faults = {"".join(f"/{at}" for at in e["loc"][1:]): e["type"] for e in fault.errors()}
-    return JSONResponse(faults, 422)
+async def invalid(_request: Request, error: Exception) -> Response:
+    assert isinstance(error, RequestValidationError)
+    errors = {"".join(f"/{at}" for at in e["loc"][1:]): e["type"] for e in error.errors()}
+    return JSONResponse(errors, 422)
 
 
 def example_app() -> FastAPI:
@@ -165,15 +165,15 @@ REFUSED_BODIES: list[tuple[str, bytes, int, dict[str, str]]] = [
 
 @pytest.mark.timeout(20)
 @pytest.mark.parametrize(
-    ("body", "status", "faults"),
+    ("body", "status", "errors"),
     [row[1:] for row in REFUSED_BODIES],
     ids=[row[0] for row in REFUSED_BODIES],
 )
 async def test_invalid_body_is_refused_with_the_place_of_the_error(
-    body: bytes, status: int, faults: dict[str, str]
+    body: bytes, status: int, errors: dict[str, str]
 ) -> None:
     answer = await send(body)
-    assert (answer.status_code, answer.json()) == (status, faults)
+    assert (answer.status_code, answer.json()) == (status, errors)
 
 
 REFUSED_FIELDS: dict[str, dict[str, list[str]]] = {
@@ -294,18 +294,18 @@ async def test_valid_values_are_normalised(name: str, sent: object, read: object
 
 
 def test_the_error_pointer_ends_before_a_name_that_cannot_be_a_field() -> None:
-    with pytest.raises(UnreadableBody) as fault:
+    with pytest.raises(UnreadableBody) as error:
         parse_json(rb'{"fields": {"my secret": {"deep": "\u0000"}}}')
-    assert fault.value.pointer == "/fields"
+    assert error.value.pointer == "/fields"
 
 
 def test_the_error_contains_no_part_of_the_body() -> None:
     for body in (b'{"password": "hunter2"', b'{"n": 1e999, "hunter2": 1}', b'"hunter2\xff"'):
-        with pytest.raises(UnreadableBody) as fault:
+        with pytest.raises(UnreadableBody) as error:
             parse_json(body)
-        assert "hunter2" not in repr(fault.value) + fault.value.pointer
-        assert fault.value.__cause__ is None
-        assert fault.value.__suppress_context__
+        assert "hunter2" not in repr(error.value) + error.value.pointer
+        assert error.value.__cause__ is None
+        assert error.value.__suppress_context__
 
 
 def test_brackets_in_strings_do_not_count_as_levels() -> None:

@@ -48,7 +48,7 @@ def test_a_use_can_be_given_back() -> None:
 
 
 def test_old_counts_are_dropped(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("shared.http.throttling.MOST_KEPT", 2)
+    monkeypatch.setattr("shared.http.throttling.MOST_TRACKED", 2)
     clock = Clock()
     limits = Limits(clock)
     for caller in range(10):

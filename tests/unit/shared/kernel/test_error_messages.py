@@ -56,7 +56,7 @@ def test_the_preferred_language_counts_and_not_the_first_one(accepted: str, lang
 
 
 def test_no_refusal_cites_an_article_that_another_text_may_lack() -> None:
-    said = [
+    message = [
         kind().explained(language, code)
         for kind in ALL
         if kind.__init__ is Refusal.__init__
@@ -64,5 +64,5 @@ def test_no_refusal_cites_an_article_that_another_text_may_lack() -> None:
         for code in ("none", *kind.reasons)
     ]
     assert [
-        text for text in said if re.search(r"Art\. ?\d|第[一二三四五六七八九十\d]+条", text)
+        text for text in message if re.search(r"Art\. ?\d|第[一二三四五六七八九十\d]+条", text)
     ] == []

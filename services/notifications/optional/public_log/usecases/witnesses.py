@@ -14,7 +14,7 @@ from services.notifications.optional.public_log.outbound import WitnessAnswer, W
 from services.notifications.optional.public_log.store import SignedLog
 from services.notifications.signed_notes import Verifier
 from shared.db.database import Database
-from shared.db.transaction import Reading
+from shared.db.transaction import Reader
 from shared.kernel.errors import NotFound
 from shared.workers import part_failed
 
@@ -35,8 +35,8 @@ async def ask_witnesses(database: Database, send: Send, witnesses: Mapping[str, 
     for key, url in witnesses.items():
         try:
             await _ask(database, partial(send, url), key)
-        except WitnessSilent as fault:
-            part_failed(fault)
+        except WitnessSilent as error:
+            part_failed(error)
         except WitnessRefuses as refusal:
             refusals.append(f"{url}: {refusal}")
     if refusals:
@@ -47,33 +47,33 @@ async def _ask(
     database: Database, send: Callable[[str], Awaitable[WitnessAnswer]], key: str
 ) -> None:
     verifier = Verifier.parse(key)
-    async with database.read() as reading:
+    async with database.read() as db:
         try:
-            state = await store.get_state(reading)
+            state = await store.get_state(db)
         except NotFound:
             return
         if verifier.signature_in(state.checkpoint):
             return
-        signed = {row.verifier: row.witness_size for row in await store.keys_used(reading)}
-        request = await _request(reading, state, min(signed.get(key) or 0, state.size))
+        signed = {row.verifier: row.witness_size for row in await store.keys_used(db)}
+        request = await _request(db, state, min(signed.get(key) or 0, state.size))
     answer = await send(request)
     if answer.size is not None and answer.size <= state.size:
-        async with database.read() as reading:
-            request = await _request(reading, state, answer.size)
+        async with database.read() as db:
+            request = await _request(db, state, answer.size)
         answer = await send(request)
     line = verifier.signature_in(f"{state.checkpoint}{answer.lines}")
     if line is None:
         raise WitnessRefuses(f"status {answer.status} for the log with {state.size} entries")
-    async with database.begin() as work:
-        await store.add_signature(work, state, f"{line}\n")
-        await store.note_key(work, key, state.size)
+    async with database.begin() as tx:
+        await store.add_signature(tx, state, f"{line}\n")
+        await store.note_key(tx, key, state.size)
 
 
-async def _request(reading: Reading, state: SignedLog, old: int) -> str:
+async def _request(db: Reader, state: SignedLog, old: int) -> str:
     """The newest checkpoint, with the proof that the log with ``old`` entries is its beginning."""
     lines = [f"old {old}"]
     if old:
         places = {*tiles_to(old - 1, state.size), *tiles_to(old, state.size)}
-        tiles = await store.tiles_at(reading, places)
+        tiles = await store.tiles_at(db, places)
         lines += [base64.b64encode(part).decode() for part in consistency(tiles, old, state.size)]
     return "\n".join([*lines, "", state.checkpoint])

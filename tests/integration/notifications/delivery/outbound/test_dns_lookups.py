@@ -75,7 +75,7 @@ async def test_a_name_is_unresolved_at_once_while_its_late_lookup_continues() ->
 
 async def test_two_hundred_dead_names_do_not_delay_names_that_answered_before() -> None:
     servers = NameServers()
-    resolver = Resolver(lookup=servers, limit_seconds=60, kept_seconds=0)
+    resolver = Resolver(lookup=servers, limit_seconds=60, cache_seconds=0)
     known = many("known", 100)
     assert await outcomes(resolver, known) == [None] * 100
     dead = asyncio.ensure_future(outcomes(resolver, many("dead", 200)))
@@ -101,7 +101,7 @@ async def test_new_names_resolve_after_the_dead_names_reach_the_time_limit() -> 
 async def test_names_with_a_late_lookup_have_their_own_places() -> None:
     servers = NameServers()
     places = {LastLookup.NEW: 2, LastLookup.LATE: 1, LastLookup.PROMPT: 1}
-    resolver = Resolver(lookup=servers, limit_seconds=0.05, kept_seconds=0, places=places)
+    resolver = Resolver(lookup=servers, limit_seconds=0.05, cache_seconds=0, places=places)
 
     async def failing(host: str) -> Sequence[str]:
         servers.asked.append(host)
@@ -159,19 +159,19 @@ async def test_system_lookups_use_no_more_threads_than_places(
 
 
 @pytest.mark.parametrize(
-    "fault",
+    "error",
     [
         RuntimeError("can't start new thread"),
         MemoryError(),
         OSError(errno.EMFILE, "Too many open files"),
     ],
-    ids=lambda fault: type(fault).__name__,
+    ids=lambda error: type(error).__name__,
 )
 async def test_a_lookup_without_local_resources_is_interrupted(
-    fault: Exception, dials: Dials
+    error: Exception, dials: Dials
 ) -> None:
     async def failing(_: str) -> Sequence[str]:
-        raise fault
+        raise error
 
     sender = Sender(Resolver(lookup=failing), overload_delay_seconds=0)
     assert await post(sender, "https://a.example.com/") == Answer(INTERRUPTED)

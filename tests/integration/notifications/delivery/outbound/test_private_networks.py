@@ -124,7 +124,7 @@ async def test_dns_rebinding_does_not_lead_to_private_addresses(flips: int, dial
         asked += 1
         return next(answers)
 
-    sender = Sender(Resolver(lookup=rebinding, kept_seconds=0))
+    sender = Sender(Resolver(lookup=rebinding, cache_seconds=0))
     ends = [await post(sender, "https://rebinding.example.com/") for _ in range(flips)]
     assert ends == [UNREACHABLE, FORBIDDEN] * (flips // 2)
     assert asked == flips
@@ -138,7 +138,7 @@ async def test_dns_rebinding_does_not_change_a_cached_answer(dials: Dials) -> No
     async def rebinding(_: str) -> Sequence[str]:
         return next(answers)
 
-    sender = Sender(Resolver(lookup=rebinding, kept_seconds=3600))
+    sender = Sender(Resolver(lookup=rebinding, cache_seconds=3600))
     ends = [await post(sender, "https://rebinding.example.com/") for _ in range(10)]
     assert ends == [UNREACHABLE] * 10
     assert dials.inside == []
@@ -184,7 +184,7 @@ async def test_empty_invalid_and_oversized_answers_are_unresolved(
 
 
 @pytest.mark.parametrize(
-    "fault",
+    "error",
     [
         socket.gaierror(socket.EAI_NONAME, "Name or service not known"),
         UnicodeEncodeError("idna", "x" * 64, 0, 64, "label too long"),
@@ -193,11 +193,11 @@ async def test_empty_invalid_and_oversized_answers_are_unresolved(
         TimeoutError(),
         ValueError("embedded null byte"),
     ],
-    ids=lambda fault: type(fault).__name__,
+    ids=lambda error: type(error).__name__,
 )
-async def test_errors_of_the_lookup_are_unresolved(fault: Exception, dials: Dials) -> None:
+async def test_errors_of_the_lookup_are_unresolved(error: Exception, dials: Dials) -> None:
     async def failing(_: str) -> Sequence[str]:
-        raise fault
+        raise error
 
     assert await post(Sender(Resolver(lookup=failing)), "https://a.example.com/") == UNRESOLVED
     assert dials.addresses == []

@@ -3,16 +3,16 @@
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 
-from shared.workers import Keeper, Run
+from shared.workers import Run, Supervisor
 
 
 @asynccontextmanager
-async def keeping(*parts: Run) -> AsyncIterator[Keeper]:
+async def supervised(*parts: Run) -> AsyncIterator[Supervisor]:
     """Run ``parts`` until the block ends. One that fails is started again."""
-    keeper = Keeper(lambda _part, _count: None)
+    supervisor = Supervisor(lambda _part, _count: None)
     for number, run in enumerate(parts):
-        keeper.start(f"part {number}", run)
+        supervisor.start(f"part {number}", run)
     try:
-        yield keeper
+        yield supervisor
     finally:
-        await keeper.close()
+        await supervisor.close()

@@ -14,8 +14,8 @@ from starlette.datastructures import Headers
 from starlette.requests import ClientDisconnect
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
-from deploy.whole.places import Busy, Place, Places
 from deploy.whole.refusals import refusal
+from deploy.whole.slots import Busy, Slot, Slots
 from services.signin.protocol import PREFIX
 from shared.http.bodies import FIRST_SECONDS, LOWEST_SPEED
 from shared.http.server.framing import MOST_BYTES, SMALL
@@ -47,13 +47,13 @@ class _Stopped(Exception):
         self.status = status
 
 
-class Door:
+class AdmissionControl:
     """ASGI middleware. Programs on this machine that name no visitor pass freely: ``gongyue check``, monitoring, trials."""
 
     def __init__(
-        self, app: ASGIApp, places: Places | None = None, body_seconds: float = FIRST_SECONDS
+        self, app: ASGIApp, slots: Slots | None = None, body_seconds: float = FIRST_SECONDS
     ) -> None:
-        self._app, self._places, self._body_seconds = app, places or Places(), body_seconds
+        self._app, self._slots, self._body_seconds = app, slots or Slots(), body_seconds
         self._limits = Limits()
         self._open = Counter[str]()
 
@@ -85,7 +85,7 @@ class Door:
             raise _Stopped(404)
         await visit.read_ahead()
         if not path.startswith(ALWAYS_ANSWERED):
-            await visit.enter(lambda: self._place(visitor))
+            await visit.enter(lambda: self._slot(visitor))
         if signs_in:  # it costs little, but waits for the mail server
             visit.leave()
         headers = [header for header in scope["headers"] if header[0] != b"x-real-ip"]
@@ -103,9 +103,9 @@ class Door:
         if self._open[visitor] > MOST_OPEN:
             raise _Stopped(429)
 
-    async def _place(self, visitor: str) -> Place:
+    async def _slot(self, visitor: str) -> Slot:
         try:
-            return await self._places.take(visitor)
+            return await self._slots.take(visitor)
         except Busy:
             with suppress(TooOften):
                 self._limits.check(Busy, 1, 60)
@@ -137,8 +137,8 @@ class _Visit:
         self._ahead: Message | None = None
         self._size, self._seconds, self._seconds_left = 0, seconds, seconds
         self._has_arrived = self._is_answered = self._is_refused = False
-        self._take: Callable[[], Awaitable[Place]] | None = None
-        self._place: Place | None = None
+        self._take: Callable[[], Awaitable[Slot]] | None = None
+        self._slot: Slot | None = None
 
     async def read_ahead(self) -> None:
         """Read the body, or the beginning of a large one. Raises _Stopped and ClientDisconnect."""
@@ -153,14 +153,14 @@ class _Visit:
         more = not self._has_arrived
         self._ahead = {"type": "http.request", "body": bytes(pieces), "more_body": more}
 
-    async def enter(self, take: Callable[[], Awaitable[Place]]) -> None:
+    async def enter(self, take: Callable[[], Awaitable[Slot]]) -> None:
         """Wait for a place. Raises _Stopped."""
-        self._take, self._place = take, await take()
+        self._take, self._slot = take, await take()
 
     def leave(self) -> None:
         """Free the place, if it has one."""
-        if self._place:
-            self._place.leave()
+        if self._slot:
+            self._slot.leave()
 
     async def receive(self) -> Message:
         """The next piece for the app. It learns of a refusal as if the visitor had gone, so it does nothing."""

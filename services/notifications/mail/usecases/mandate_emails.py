@@ -6,13 +6,13 @@ from datetime import timedelta
 from email.utils import parseaddr
 from typing import Any
 
-from services.notifications.mail.store import letters
+from services.notifications.mail.store import emails
 from services.notifications.mail.store.mandates import MandateCopy, find_mandate
-from services.notifications.mail.usecases.letters import HOME, write_at_once, write_letter
+from services.notifications.mail.usecases.emails import HOME, write_at_once, write_email
 from services.notifications.notices.wording import MANDATE_EMAIL, MANDATE_ENDED, email_parts
 from shared.contracts.base import RegisterChange
 from shared.contracts.membership import MandateKind, RepresentativeAppointed, RepresentativeRemoved
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Issuer, Subject
 from shared.kernel.errors import NotFound
 
@@ -24,46 +24,48 @@ NEW_MANDATE = timedelta(minutes=10)
 
 
 async def write_to_representatives(
-    work: Work, changes: Sequence[RegisterChange], issuer: Issuer, sender: str
+    tx: Transaction, changes: Sequence[RegisterChange], issuer: Issuer, sender: str
 ) -> None:
     """Write to the people whose mandates began or ended with these ``changes``, which the roster has."""
-    news = [change for change in changes if work.now - change.recorded_at <= NEWS]
+    news = [change for change in changes if tx.now - change.recorded_at <= NEWS]
     given = {c.representative_id: c for c in news if isinstance(c, RepresentativeAppointed)}
     for change in news:
         if isinstance(change, RepresentativeRemoved) and change.representative_id not in given:
-            await write_of_end(work, change.representative_id, issuer, sender)
+            await write_of_end(tx, change.representative_id, issuer, sender)
     for id, new in given.items():
         subject = Subject(new.subject_issuer, new.subject_sub)
         if new.kind is not MandateKind.MACHINE and issuer.address_of(subject):
-            await letters.forget_ended_mandates(work, new.member_id, subject)
-            if not await letters.is_left_over(work, id):
-                await _write_of_beginning(work, id, sender)
+            await emails.forget_ended_mandates(tx, new.member_id, subject)
+            if not await emails.is_left_over(tx, id):
+                await _write_of_beginning(tx, id, sender)
 
 
-async def write_of_end(work: Work, representative_id: str, issuer: Issuer, sender: str) -> None:
+async def write_of_end(
+    tx: Transaction, representative_id: str, issuer: Issuer, sender: str
+) -> None:
     """Tell a person that a mandate has ended."""
-    mandate = await find_mandate(work, representative_id)
+    mandate = await find_mandate(tx, representative_id)
     if mandate and not mandate.is_machine and (address := issuer.address_of(mandate.subject)):
-        texts = email_parts(MANDATE_ENDED, work.zone, _fields(mandate, sender))
-        id, link = letters.ENDED + representative_id, f"/v1/members/{mandate.member_id}"
-        await write_letter(work, id, address, texts, link, wait=NEW_MANDATE)
+        texts = email_parts(MANDATE_ENDED, tx.zone, _fields(mandate, sender))
+        id, link = emails.ENDED + representative_id, f"/v1/members/{mandate.member_id}"
+        await write_email(tx, id, address, texts, link, wait=NEW_MANDATE)
 
 
-async def take_over_mandate_emails(work: Work, sender: str) -> int:
+async def take_over_mandate_emails(tx: Transaction, sender: str) -> int:
     """Make letters of the e-mail that an earlier release has left in its own queue. Returns their number."""
-    ids = await letters.take_left_over(work)
+    ids = await emails.take_left_over(tx)
     for id in ids:
-        await _write_of_beginning(work, id, sender)
+        await _write_of_beginning(tx, id, sender)
     return len(ids)
 
 
-async def _write_of_beginning(work: Work, representative_id: str, sender: str) -> None:
-    mandate = await find_mandate(work, representative_id)
+async def _write_of_beginning(tx: Transaction, representative_id: str, sender: str) -> None:
+    mandate = await find_mandate(tx, representative_id)
     if mandate is None:  # the roster is being rebuilt, so the event is retried
         raise NotFound
-    texts = email_parts(MANDATE_EMAIL, work.zone, _fields(mandate, sender))
+    texts = email_parts(MANDATE_EMAIL, tx.zone, _fields(mandate, sender))
     whose = {"representative_id": representative_id, "member_id": mandate.member_id}
-    await write_at_once(work, representative_id, mandate.subject.sub, texts, HOME, **whose)
+    await write_at_once(tx, representative_id, mandate.subject.sub, texts, HOME, **whose)
 
 
 def _fields(mandate: MandateCopy, sender: str) -> dict[str, Any]:

@@ -20,7 +20,7 @@ class Busy(Exception):
     """There is no place, and there will be none soon."""
 
 
-class Place:
+class Slot:
     """The place of one request. It can be left more than once."""
 
     def __init__(self, give_back: Callable[[], None], seconds: float) -> None:
@@ -35,7 +35,7 @@ class Place:
             give_back()
 
 
-class Places:
+class Slots:
     """Visitors take turns, so that one with many requests delays only its own."""
 
     def __init__(
@@ -44,7 +44,7 @@ class Places:
         self._free, self._patience, self._lease = most, patience, lease
         self._lines: dict[str, deque[asyncio.Future[None]]] = {}
 
-    async def take(self, visitor: str) -> Place:
+    async def take(self, visitor: str) -> Slot:
         """Wait for a place. Raises Busy: at once if too many wait, else when patience ends."""
         if self._free:
             self._free -= 1
@@ -56,7 +56,7 @@ class Places:
                     await self._wait(visitor)
             except TimeoutError:
                 raise Busy from None
-        return Place(self._give_back, self._lease)
+        return Slot(self._give_back, self._lease)
 
     async def _wait(self, visitor: str) -> None:
         turn = asyncio.get_running_loop().create_future()

@@ -6,17 +6,17 @@ from datetime import timedelta
 from email.utils import parseaddr
 
 from services.notifications.endpoints.domain.endpoint import MAILTO
-from services.notifications.mail.store import letters
+from services.notifications.mail.store import emails
 from services.notifications.notices.wording import CONTACT_REPLACED, email_parts
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 
 HOME = "/v1/"
 """The link to the home page."""
 
 
-async def write_letter(
-    work: Work,
+async def write_email(
+    tx: Transaction,
     id: str,
     address: str,
     texts: Sequence[tuple[str, str]],
@@ -27,23 +27,30 @@ async def write_letter(
 
     ``wait``: not before this time has passed.
     """
-    rulebook = await rulebook_in_force(work)
-    due_at = rulebook.office_time(work.now + wait, work.zone)
-    await letters.add_letter(work, id, address, texts, link, due_at)
+    rulebook = await rulebook_in_force(tx)
+    due_at = rulebook.office_time(tx.now + wait, tx.zone)
+    await emails.add_email(tx, id, address, texts, link, due_at)
 
 
 async def write_at_once(
-    work: Work, id: str, address: str, texts: Sequence[tuple[str, str]], link: str, **whose: object
+    tx: Transaction,
+    id: str,
+    address: str,
+    texts: Sequence[tuple[str, str]],
+    link: str,
+    **whose: object,
 ) -> None:
-    """The same at any hour, and before the letters that wait. ``whose``: see ``add_letter``."""
-    await letters.add_letter(work, id, address, texts, link, work.now - letters.AHEAD, **whose)
+    """The same at any hour, and before the letters that wait. ``whose``: see ``add_email``."""
+    await emails.add_email(tx, id, address, texts, link, tx.now - emails.AHEAD, **whose)
 
 
-async def write_to_former_addresses(work: Work, contacts: Mapping[str, str], sender: str) -> None:
+async def write_to_former_addresses(
+    tx: Transaction, contacts: Mapping[str, str], sender: str
+) -> None:
     """Tell the present contact addresses of members that others take their place. Call it before these are saved."""
-    for number, row in enumerate(await letters.contacts_of(work, contacts)):
+    for number, row in enumerate(await emails.contacts_of(tx, contacts)):
         if row.url != MAILTO + contacts[row.member_id]:
             fields = {**asdict(row), "contact": parseaddr(sender)[1]}
-            texts = email_parts(CONTACT_REPLACED, work.zone, fields)
+            texts = email_parts(CONTACT_REPLACED, tx.zone, fields)
             address, link = row.url.removeprefix(MAILTO), f"/v1/members/{row.member_id}"
-            await write_letter(work, f"{work.event_id}-{number}", address, texts, link)
+            await write_email(tx, f"{tx.event_id}-{number}", address, texts, link)

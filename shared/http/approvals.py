@@ -1,4 +1,4 @@
-"""Keeps a request that needs a second officer, and runs it when that officer agrees."""
+"""Stores a request that needs a second officer, and runs it when that officer approves."""
 
 import hashlib
 import json
@@ -12,9 +12,9 @@ from pydantic import Field
 
 from shared.db import pending
 from shared.db.acts import record_act
-from shared.db.pending import KeptRequest
+from shared.db.pending import PendingRequest
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.transaction import Asked, Work
+from shared.db.transaction import ApprovalRequest, Transaction
 from shared.http.bodies import BodyRule
 from shared.http.problems import problem
 from shared.http.views import SubjectOut, View, shown
@@ -36,7 +36,7 @@ from shared.kernel.terms import end_of, working_days_after
 from shared.kernel.text import Text
 from shared.logs import request_id
 
-_KEPT_HEADERS = ("content-type", "content-disposition")
+_STORED_HEADERS = ("content-type", "content-disposition")
 _EXAMPLE = "pnd_01a2b028712d7256ba918a3e336d1a5d"
 
 
@@ -105,7 +105,7 @@ class PendingActOut(View):
     ] = False
 
 
-KEPT: Any = {
+PENDING_APPROVAL: Any = {
     202: {
         "model": PendingActOut,
         "description": "It waits for another officer.",
@@ -120,22 +120,24 @@ KEPT: Any = {
 """The ``responses`` of a route whose act can wait. A released route must not get a new success, so it answers 409 instead."""
 
 
-async def keep_request(request: Request, route: Any, rule: BodyRule, asked: Asked) -> Response:
+async def store_for_approval(
+    request: Request, route: Any, rule: BodyRule, approval_request: ApprovalRequest
+) -> Response:
     """Undo the act that has just run, and keep its request. If another officer has entered the same, this is the agreement."""
-    work, actor = request.state.work, request.state.actor
-    kept = await _as_kept(request, route.name, rule)
-    before = await pending.find_same(work, kept.digest, lock=False)
-    await work.start_over()
-    act = await pending.find_same(work, kept.digest, lock=True)
+    tx, actor = request.state.tx, request.state.actor
+    stored = await _as_pending(request, route.name, rule)
+    before = await pending.find_same(tx, stored.digest, lock=False)
+    await tx.start_over()
+    act = await pending.find_same(tx, stored.digest, lock=True)
     if act is not None and act.status is PendingStatus.DONE and act != before:
         raise NotAllowedNow(state=act.status.value, allowed_actions=[])  # done in this moment
-    if act is None or act.status is not PendingStatus.WAITING or act.lapses_at <= work.now:
-        act = await _enter(request, work, kept, asked)
+    if act is None or act.status is not PendingStatus.WAITING or act.lapses_at <= tx.now:
+        act = await _enter(request, tx, stored, approval_request)
     elif act.entered_by != actor.subject:
-        return await run_pending(request, work, act)
-    elif act.question != asked[0]:
-        await _ask_again(work, act, asked[0])
-    view = shown_act(request, act, set(), work.now)
+        return await run_pending(request, tx, act)
+    elif act.question != approval_request[0]:
+        await _ask_again(tx, act, approval_request[0])
+    view = shown_act(request, act, set(), tx.now)
     if 202 in route.responses:
         response: Response = JSONResponse(view.model_dump(mode="json"), 202)
     else:
@@ -144,7 +146,7 @@ async def keep_request(request: Request, route: Any, rule: BodyRule, asked: Aske
     return response
 
 
-async def _as_kept(request: Request, operation: str, rule: BodyRule) -> KeptRequest:
+async def _as_pending(request: Request, operation: str, rule: BodyRule) -> PendingRequest:
     if rule.spooled:
         request.state.upload.file.seek(0)
         body = content = request.state.upload.file.read()
@@ -153,22 +155,26 @@ async def _as_kept(request: Request, operation: str, rule: BodyRule) -> KeptRequ
     if body and rule.is_json:  # the order of fields makes no other request
         content = json.dumps(await request.json(), sort_keys=True, default=str).encode()
     path, query = request.url.path, request.url.query
-    return KeptRequest(
+    return PendingRequest(
         digest=hashlib.sha256(f"{operation} {path}?{query}\n".encode() + content).hexdigest(),
         operation=operation,
         path=path,
         query=query,
-        headers={name: request.headers[name] for name in _KEPT_HEADERS if name in request.headers},
+        headers={
+            name: request.headers[name] for name in _STORED_HEADERS if name in request.headers
+        },
         body=body,
     )
 
 
-async def _enter(request: Request, work: Work, kept: KeptRequest, asked: Asked) -> PendingAct:
-    (question, news), actor = asked, request.state.actor
-    rulebook = await rulebook_in_force(work)
+async def _enter(
+    request: Request, tx: Transaction, stored: PendingRequest, approval_request: ApprovalRequest
+) -> PendingAct:
+    (question, news), actor = approval_request, request.state.actor
+    rulebook = await rulebook_in_force(tx)
     calendar = rulebook.countries, rulebook.days
-    last_day = working_days_after(work.today, WORKING_DAYS, *calendar)
-    first, *rest = kept.path.removeprefix("/v1/").split("/")
+    last_day = working_days_after(tx.today, WORKING_DAYS, *calendar)
+    first, *rest = stored.path.removeprefix("/v1/").split("/")
     things = [first, *([f"{first}/{rest[0]}"] if request.path_params else [])]
     act = PendingAct(
         id=new_id("pnd"),
@@ -176,58 +182,58 @@ async def _enter(request: Request, work: Work, kept: KeptRequest, asked: Asked) 
         about=list(dict.fromkeys([*things, *(f"members/{id}" for id in question.members)])),
         entered_by=subject_of(actor),
         entered_as=sorted(actor.roles),
-        created_at=work.now,
-        lapses_at=end_of(last_day, work.zone),
+        created_at=tx.now,
+        lapses_at=end_of(last_day, tx.zone),
     )
-    if question.slow_if_alone and not await pending.can_another_decide(work, act):
+    if question.slow_if_alone and not await pending.can_another_decide(tx, act):
         act.alone_from = act.lapses_at
-        act.lapses_at = end_of(working_days_after(last_day, WORKING_DAYS, *calendar), work.zone)
-    await pending.save_pending(work, act, kept)
-    await pending.tell_of(work, request.app.state.service.pending_event, act)
-    await work.announce(*news)
+        act.lapses_at = end_of(working_days_after(last_day, WORKING_DAYS, *calendar), tx.zone)
+    await pending.save_pending(tx, act, stored)
+    await pending.tell_of(tx, request.app.state.service.pending_event, act)
+    await tx.publish(*news)
     return act
 
 
-async def _ask_again(work: Work, act: PendingAct, question: Question) -> None:
+async def _ask_again(tx: Transaction, act: PendingAct, question: Question) -> None:
     act.question, act.version = question, act.version + 1
-    await pending.save_pending(work, act)
+    await pending.save_pending(tx, act)
 
 
-async def check_action(request: Request, work: Work, act: PendingAct, action: str) -> None:
+async def check_action(request: Request, tx: Transaction, act: PendingAct, action: str) -> None:
     """Raises the refusal if the caller cannot take ``action``."""
     actor, represented = request.state.actor, request.app.state.service.represented
-    act.check(action, actor, await pending.members_of(work, represented, actor, [act]), work.now)
+    act.check(action, actor, await pending.members_of(tx, represented, actor, [act]), tx.now)
 
 
-async def run_pending(request: Request, work: Work, act: PendingAct) -> Response:
+async def run_pending(request: Request, tx: Transaction, act: PendingAct) -> Response:
     """Agree as the caller, and run the request of ``act`` as its author. Returns its response, and raises its refusals.
 
     If it would do something else by now, only the new question is stored, and the response is the problem ``ChangedSince``.
     """
     service, actor = request.app.state.service, request.state.actor
-    await check_action(request, work, act, PendingAction.AGREEMENT)
-    if actor.subject == act.entered_by and await pending.can_another_decide(work, act):
+    await check_action(request, tx, act, PendingAction.AGREEMENT)
+    if actor.subject == act.entered_by and await pending.can_another_decide(tx, act):
         raise SecondOfficerNeeded  # a colleague has come meanwhile
-    act.settle(PendingAction.AGREEMENT, actor, work.now)
-    work.agreed, author = act, Actor(act.entered_by, frozenset(act.entered_as))
-    kept = await pending.find_request(work, act)
-    if kept is None:
+    act.settle(PendingAction.AGREEMENT, actor, tx.now)
+    tx.approval, author = act, Actor(act.entered_by, frozenset(act.entered_as))
+    stored = await pending.find_request(tx, act)
+    if stored is None:
         raise LookupError(f"the request of {act.id} is missing")
-    route = next(one for one in request.app.routes if one.name == kept.operation)
-    response: Response = await route.run_kept(request, kept, author)
-    if work.asked is not None:
-        question, _ = work.asked
-        await work.start_over()
-        again, _ = await pending.get_pending(work, act.id, actor)
+    route = next(one for one in request.app.routes if one.name == stored.operation)
+    response: Response = await route.run_approved(request, stored, author)
+    if tx.approval_request is not None:
+        question, _ = tx.approval_request
+        await tx.start_over()
+        again, _ = await pending.get_pending(tx, act.id, actor)
         if again.status is PendingStatus.WAITING:
-            await _ask_again(work, again, question)
+            await _ask_again(tx, again, question)
         request.state.is_refused = True
         return problem(request, ChangedSince(url=_url_of(request, act)))
-    await pending.save_pending(work, act)
-    await pending.tell_of(work, service.pending_event, act)
-    request.state.changed = urlsplit(response.headers.get("Location", "")).path or kept.path
+    await pending.save_pending(tx, act)
+    await pending.tell_of(tx, service.pending_event, act)
+    request.state.changed = urlsplit(response.headers.get("Location", "")).path or stored.path
     if service.records_acts:
-        await record_act(work, author, kept.operation, request.state.changed, request_id.get())
+        await record_act(tx, author, stored.operation, request.state.changed, request_id.get())
     return response
 
 

@@ -1,11 +1,11 @@
-"""The desk: what a route works with. Each service adds how it shows its own resources."""
+"""The request context that routes use. Each service adds how it shows its own resources."""
 
 from typing import Any, Protocol, Self, TypeVar
 
 from fastapi import Request, Response
 
-from shared.db.transaction import Reading, Work
-from shared.http.dependencies import CurrentActor, CurrentReading
+from shared.db.transaction import Reader, Transaction
+from shared.http.dependencies import CurrentActor, CurrentReader
 from shared.http.etags import set_version
 from shared.http.views import View
 from shared.kernel.actor import Actor, Issuer, Subject, member_of, subject_of
@@ -23,17 +23,15 @@ class WithAddress(Protocol):
 A = TypeVar("A", bound=WithAddress)
 
 
-class Desk:
+class RequestContext:
     """The caller, the database and the response of one request.
 
     ``url``: the public base URL. ``issuer``: that of the access tokens.
     """
 
-    def __init__(
-        self, request: Request, response: Response, reading: Reading, actor: Actor
-    ) -> None:
+    def __init__(self, request: Request, response: Response, db: Reader, actor: Actor) -> None:
         app = request.app.state
-        self.reading = reading
+        self.db = db
         self.actor = actor
         self.url: str = app.public_url
         self.suite: SuiteSettings = app.service.suite
@@ -42,17 +40,17 @@ class Desk:
 
     @classmethod
     async def of_request(
-        cls, request: Request, response: Response, reading: CurrentReading, actor: CurrentActor
+        cls, request: Request, response: Response, db: CurrentReader, actor: CurrentActor
     ) -> Self:
         """The dependency. It is not the class itself, because FastAPI would call that in a thread."""
-        return cls(request, response, reading, actor)
+        return cls(request, response, db, actor)
 
     @property
-    def work(self) -> Work:
+    def tx(self) -> Transaction:
         """The transaction. A route for GET has none."""
-        if not isinstance(self.reading, Work):
+        if not isinstance(self.db, Transaction):
             raise TypeError("this route only reads")
-        return self.reading
+        return self.db
 
     @property
     def issuer(self) -> Issuer:

@@ -13,7 +13,7 @@ from services.notifications.delivery.tables import (
 )
 from services.notifications.endpoints.domain.endpoint import MAILTO
 from services.notifications.endpoints.domain.lifecycle import EndpointStatus
-from services.notifications.endpoints.store import gets_letter
+from services.notifications.endpoints.store import gets_email
 from services.notifications.endpoints.tables import webhook_endpoints
 from services.notifications.mail.tables import letters
 from services.notifications.notices.domain.attempt import AttemptOutcome
@@ -24,7 +24,7 @@ from services.notifications.notices.store.muting import is_wanted
 from services.notifications.notices.store.notices import read_notice
 from services.notifications.notices.tables import notices
 from shared.db.roster import roster_mandates
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 from shared.kernel.actor import Issuer
 from shared.kernel.ids import new_id
@@ -38,7 +38,7 @@ def _readers(audience: AudienceKind) -> Select[Any]:
         .join(notices, notices.c.id == bindparam("notice_id"))
         .where(
             was_in_audience(audience, mandate.member_id),
-            gets_letter(roster_mandates),
+            gets_email(roster_mandates),
             is_wanted(MuteChannel.EMAIL, mandate.member_id),
             is_wanted(MuteChannel.EMAIL, mandate.representative_id),
         )
@@ -46,19 +46,19 @@ def _readers(audience: AudienceKind) -> Select[Any]:
     )
 
 
-async def add_letters(work: Work, notice_id: str, issuer: Issuer, due_at: datetime) -> None:
+async def add_emails(tx: Transaction, notice_id: str, issuer: Issuer, due_at: datetime) -> None:
     """Write to the people whose mandates cover a notice.
 
     A letter gets its text from the notice when it leaves. It has the titles for an earlier release, which cannot do that.
     """
-    notice = await read_notice(work, notice_id)
+    notice = await read_notice(tx, notice_id)
     about = {
         "notice_id": notice_id,
         "texts": [(title, "") for title in (notice.title.zh, notice.title.en) if title],
         "link": f"/v1/inbox/{notice_id}",
         "due_at": due_at,
     }
-    readers = await work.rows(
+    readers = await tx.rows(
         _readers(notice.audience.kind), notice_id=notice_id, issuer=issuer.known_as
     )
     rows = [
@@ -67,8 +67,8 @@ async def add_letters(work: Work, notice_id: str, issuer: Issuer, due_at: dateti
         if (address := issuer.address_of(subject))
     ]
     if rows:
-        await work.add(letters, *(about | row for row in rows))
-        work.wakes.add(Topic.TIMERS)
+        await tx.add(letters, *(about | row for row in rows))
+        tx.wakes.add(Topic.TIMERS)
 
 
 _URL = bindparam("url", type_=Text)
@@ -94,7 +94,7 @@ _AS_CONTACT = (
 )
 
 
-async def gets_it_as_contact(work: Work, notice_id: str, member_id: str, address: str) -> bool:
+async def gets_it_as_contact(tx: Transaction, notice_id: str, member_id: str, address: str) -> bool:
     """True if a notice has gone to ``address``, or is about to, because that is the contact address of the member."""
     asked = {"notice_id": notice_id, "member_id": member_id, "url": MAILTO + address.lower()}
-    return await work.value(_AS_CONTACT, **asked) is not None
+    return await tx.value(_AS_CONTACT, **asked) is not None

@@ -5,13 +5,13 @@ from typing import Annotated
 from fastapi import Depends
 
 from services.amendments.settings import AmendmentsSettings
-from shared.http.desk import Desk
+from shared.http.context import RequestContext
 
 
-class AmendmentsDesk(Desk):
+class AmendmentsContext(RequestContext):
     """Shows proposals. One becomes public when its ballot is counted. Before that, only members, the organ and the authority see it."""
 
     settings: AmendmentsSettings
 
 
-CurrentDesk = Annotated[AmendmentsDesk, Depends(AmendmentsDesk.of_request)]
+CurrentContext = Annotated[AmendmentsContext, Depends(AmendmentsContext.of_request)]

@@ -35,7 +35,7 @@ class Rewritten(Exception):
 
 
 @dataclass
-class Stranger:
+class LogMonitor:
     """A monitor. ``kept``: sizes and roots of the checkpoints that it has seen."""
 
     http: httpx.AsyncClient

@@ -34,23 +34,23 @@ KNOWN_SECTOR = Rule(lambda key, rulebook: rulebook.check_sectors([key], ""))
 KNOWN_SECTORS = Rule(lambda keys, rulebook: rulebook.check_sectors(keys, ""))
 
 
-def with_all_faults(handle: Handle, body: Any) -> Handle:
+def with_all_errors(handle: Handle, body: Any) -> Handle:
     """``handle``, whose refusals of values are complete. ``body``: the type of its JSON body, or None."""
 
     async def respond(request: Request) -> Response:
         refusal: Refusal
         try:
             return await handle(request)
-        except RequestValidationError as fault:
-            refusal = invalid_request(fault)
-        except Invalid as fault:
-            refusal = fault
+        except RequestValidationError as error:
+            refusal = invalid_request(error)
+        except Invalid as error:
+            refusal = error
         given = await request.json() if body and await request.body() else None
         given = given if isinstance(given, dict) else {}
         if isinstance(refusal, Invalid) and not refusal.errors:
             refusal.found_at(*_places_in(request, body, given, refusal.places))
-        if (ruled := list(_ruled(body, given))) and hasattr(request.state, "work"):
-            rulebook = await rulebook_in_force(request.state.work)
+        if (ruled := list(_ruled(body, given))) and hasattr(request.state, "tx"):
+            rulebook = await rulebook_in_force(request.state.tx)
             for pointer, rule, value in ruled:
                 _ask(rule, value, rulebook, pointer, refusal)
         raise refusal

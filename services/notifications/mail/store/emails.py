@@ -23,7 +23,7 @@ from shared.db.base import Instant
 from shared.db.roster import roster_mandates
 from shared.db.rows import from_optional_row, from_rows
 from shared.db.sql_time import NOW
-from shared.db.transaction import Work
+from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 from shared.kernel.actor import Subject
 
@@ -51,11 +51,11 @@ class Contact:
     legal_name_en: str
 
 
-async def contacts_of(work: Work, member_ids: Iterable[str]) -> list[Contact]:
+async def contacts_of(tx: Transaction, member_ids: Iterable[str]) -> list[Contact]:
     """The contact addresses of these members that get e-mail now, as URLs, with the names of each."""
     return from_rows(
         Contact,
-        await work.rows(
+        await tx.rows(
             """
         SELECT member_id, url, legal_name_zh, legal_name_en
         FROM webhook_endpoints JOIN roster_particulars USING (member_id)
@@ -68,17 +68,17 @@ async def contacts_of(work: Work, member_ids: Iterable[str]) -> list[Contact]:
     )
 
 
-async def contact_urls(work: Work, member_id: str) -> list[str]:
+async def contact_urls(tx: Transaction, member_id: str) -> list[str]:
     """The contact address of a member, as a URL, also while it gets no e-mail."""
-    rows = await work.rows(
+    rows = await tx.rows(
         "SELECT url FROM webhook_endpoints WHERE member_id = :id AND url LIKE 'mailto:%'",
         id=member_id,
     )
     return [row.url for row in rows]
 
 
-async def add_letter(
-    work: Work,
+async def add_email(
+    tx: Transaction,
     id: str,
     address: str,
     texts: Sequence[tuple[str, str]],
@@ -87,10 +87,10 @@ async def add_letter(
     **whose: object,
 ) -> None:
     """Write to ``address`` from ``due_at`` on, unless it is empty or there is a letter with this ``id``. ``whose``: further columns."""
-    if address and await work.value("SELECT id FROM letters WHERE id = :id", id=id) is None:
+    if address and await tx.value("SELECT id FROM letters WHERE id = :id", id=id) is None:
         row = {"id": id, "address": address, "texts": texts, "link": link, "due_at": due_at}
-        await work.add(letters, row | whose)
-        work.wakes.add(Topic.TIMERS)
+        await tx.add(letters, row | whose)
+        tx.wakes.add(Topic.TIMERS)
 
 
 _FORGET = delete(letters).where(
@@ -104,14 +104,14 @@ _FORGET = delete(letters).where(
 )
 
 
-async def forget_ended_mandates(work: Work, member_id: str, subject: Subject) -> None:
+async def forget_ended_mandates(tx: Transaction, member_id: str, subject: Subject) -> None:
     """Do not tell a person of the end of a mandate, because the person acts for the member again."""
-    await work.run(_FORGET, member_id=member_id, subject=subject)
+    await tx.run(_FORGET, member_id=member_id, subject=subject)
 
 
-async def forget(work: Work, id: str) -> None:
+async def forget(tx: Transaction, id: str) -> None:
     """Delete a letter that must not be sent."""
-    await work.run("DELETE FROM letters WHERE id = :id", id=id)
+    await tx.run("DELETE FROM letters WHERE id = :id", id=id)
 
 
 _FORGET_MORNINGS = delete(letters).where(
@@ -119,9 +119,9 @@ _FORGET_MORNINGS = delete(letters).where(
 )
 
 
-async def forget_mornings(work: Work, officer: Subject) -> None:
+async def forget_mornings(tx: Transaction, officer: Subject) -> None:
     """Delete the letters that still wait for an officer."""
-    await work.run(_FORGET_MORNINGS, officer=officer)
+    await tx.run(_FORGET_MORNINGS, officer=officer)
 
 
 _IS_CALL = and_(
@@ -137,14 +137,14 @@ _FORGET_CALLS = delete(letters).where(_IS_CALL)
 _MOVE_CALLS = update(letters).where(_IS_CALL).values(address=bindparam("new", type_=Text))
 
 
-async def redirect_calls(work: Work, old: str, new: str | None) -> None:
+async def redirect_calls(tx: Transaction, old: str, new: str | None) -> None:
     """Send the letters that still call an officer or a person from outside to work to the address ``new``, or not at all."""
-    await work.run(_FORGET_CALLS if new is None else _MOVE_CALLS, old=old.lower(), new=new)
+    await tx.run(_FORGET_CALLS if new is None else _MOVE_CALLS, old=old.lower(), new=new)
 
 
-async def has_failed(work: Work, member_id: str | None, representative_id: str) -> bool:
+async def has_failed(tx: Transaction, member_id: str | None, representative_id: str) -> bool:
     """True if a letter to the holder of this mandate was given up, or came back."""
-    found = await work.value(
+    found = await tx.value(
         """
         SELECT EXISTS (
             SELECT FROM letters
@@ -158,9 +158,9 @@ async def has_failed(work: Work, member_id: str | None, representative_id: str) 
     return bool(found)
 
 
-async def has_last_letter(work: Work, notice_id: str, member_id: str, address: str) -> bool:
+async def has_last_email(tx: Transaction, notice_id: str, member_id: str, address: str) -> bool:
     """True if a notice goes to ``address`` as the last contact address of a unit that has left."""
-    found = await work.value(
+    found = await tx.value(
         """
         SELECT id FROM letters
         WHERE member_id = :member_id AND notice_id = :notice_id AND representative_id IS NULL
@@ -173,9 +173,9 @@ async def has_last_letter(work: Work, notice_id: str, member_id: str, address: s
     return found is not None
 
 
-async def is_left_over(work: Work, representative_id: str) -> bool:
+async def is_left_over(tx: Transaction, representative_id: str) -> bool:
     """True if an earlier release has queued the e-mail about this mandate."""
-    found = await work.value(
+    found = await tx.value(
         "SELECT representative_id FROM mandate_emails WHERE representative_id = :id",
         id=representative_id,
     )
@@ -191,17 +191,17 @@ _TAKE_LEFT_OVER = (
 """Takes only what is due, so nothing that a process of an earlier release has leased and may be sending."""
 
 
-async def take_left_over(work: Work) -> list[str]:
+async def take_left_over(tx: Transaction) -> list[str]:
     """Take the e-mail that is due out of the queue of earlier releases. Returns the ids of its mandates."""
-    return [row.representative_id for row in await work.rows(_TAKE_LEFT_OVER)]
+    return [row.representative_id for row in await tx.rows(_TAKE_LEFT_OVER)]
 
 
 _NEXT_LEFT_OVER = select(func.min(_left.due_at)).where(_left.due_at > NOW, _HAS_ARRIVED)
 
 
-async def next_left_over_at(work: Work) -> datetime | None:
+async def next_left_over_at(tx: Transaction) -> datetime | None:
     """When the next e-mail in that queue is due. None if there is none."""
-    due_at: datetime | None = await work.value(_NEXT_LEFT_OVER)
+    due_at: datetime | None = await tx.value(_NEXT_LEFT_OVER)
     return due_at
 
 
@@ -237,28 +237,26 @@ _TAKE = (
 )
 
 
-async def take_letter(work: Work) -> QueuedEmail | None:
+async def take_email(tx: Transaction) -> QueuedEmail | None:
     """Lease the letter that has been due longest. None if none is due."""
-    return from_optional_row(QueuedEmail, await work.row(_TAKE, until=work.now + LEASE))
+    return from_optional_row(QueuedEmail, await tx.row(_TAKE, until=tx.now + LEASE))
 
 
-async def put_back(work: Work, id: str) -> None:
-    """Undo ``take_letter``."""
-    await work.run(
-        "UPDATE letters SET attempts = attempts - 1, due_at = :now WHERE id = :id", id=id
-    )
+async def put_back(tx: Transaction, id: str) -> None:
+    """Undo ``take_email``."""
+    await tx.run("UPDATE letters SET attempts = attempts - 1, due_at = :now WHERE id = :id", id=id)
 
 
-async def settle(work: Work, id: str, next_at: datetime | None, said: str | None) -> None:
-    """Record the result of an attempt. ``next_at``: the time of the next one. ``said``: why it failed."""
-    await work.run(
+async def settle(tx: Transaction, id: str, next_at: datetime | None, response: str | None) -> None:
+    """Record the result of an attempt. ``next_at``: the time of the next one. ``response``: why it failed."""
+    await tx.run(
         """
-        UPDATE letters SET due_at = :next_at, refusal = :said, settled_at = :settled_at WHERE id = :id
+        UPDATE letters SET due_at = :next_at, refusal = :response, settled_at = :settled_at WHERE id = :id
         """,
         id=id,
         next_at=next_at,
-        said=said,
-        settled_at=work.now if next_at is None else None,
+        response=response,
+        settled_at=tx.now if next_at is None else None,
     )
 
 
@@ -274,30 +272,28 @@ _SENT_TO = (
 )
 
 
-async def sent_to(work: Work, address: str) -> list[QueuedEmail]:
+async def sent_to(tx: Transaction, address: str) -> list[QueuedEmail]:
     """The letters that a server took for ``address``, locked."""
-    return from_rows(QueuedEmail, await work.rows(_SENT_TO, address=address.lower()))
+    return from_rows(QueuedEmail, await tx.rows(_SENT_TO, address=address.lower()))
 
 
-async def delete_old_letters(work: Work, kept: timedelta) -> int:
+async def delete_old_emails(tx: Transaction, kept: timedelta) -> int:
     """Delete the letters whose last attempt was longer ago than ``kept``. Returns their number."""
-    deleted = await work.rows(
-        "DELETE FROM letters WHERE settled_at < :before RETURNING id", before=work.now - kept
+    deleted = await tx.rows(
+        "DELETE FROM letters WHERE settled_at < :before RETURNING id", before=tx.now - kept
     )
     return len(deleted)
 
 
-async def next_letter_at(work: Work) -> datetime | None:
+async def next_email_at(tx: Transaction) -> datetime | None:
     """When the next letter is due. None if there is none."""
-    due_at: datetime | None = await work.value(
-        "SELECT min(due_at) FROM letters WHERE due_at > :now"
-    )
+    due_at: datetime | None = await tx.value("SELECT min(due_at) FROM letters WHERE due_at > :now")
     return due_at
 
 
-async def next_letter_stop(work: Work) -> datetime | None:
+async def next_email_stop(tx: Transaction) -> datetime | None:
     """The same for the test clock. While the mailbox is down, retries never end, so it stops only for first attempts."""
-    due_at: datetime | None = await work.value(
+    due_at: datetime | None = await tx.value(
         """
         SELECT min(due_at) FROM letters
         WHERE due_at > :now AND (refusal IS NULL OR NOT EXISTS (SELECT FROM mailbox_faults))

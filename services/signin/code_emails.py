@@ -18,7 +18,7 @@ FAILURES_A_MINUTE = 4
 """After this many failed connections, further codes fail at once. A provider that has barred us counts every connection."""
 
 SIGNATURE = ("name_zh", "name_en", "office_address", "telephone")
-LETTER = """\
+EMAIL = """\
 登录验证码：{code}
 
 请在申请验证码的浏览器中输入。十分钟内有效。任何人都不会向您索要验证码。如非本人操作，请忽略本邮件。
@@ -44,7 +44,7 @@ class MailSettings(Protocol):
     def sends_mail(self) -> bool: ...
 
 
-class Letters:
+class CodeEmails:
     """Sends codes through the mail server that also takes the notices."""
 
     def __init__(self, suite: SuiteSettings, mail: MailSettings) -> None:
@@ -79,5 +79,5 @@ class Letters:
         letter["Subject"] = f"{shown} 登录验证码 · Your code to sign in"
         letter["Date"], letter["Auto-Submitted"] = formatdate(), "auto-generated"
         letter["Message-ID"] = make_msgid(domain=urlsplit(self._url).hostname)
-        letter.set_content(signed(LETTER.format(code=shown, url=self._url), sender))
+        letter.set_content(signed(EMAIL.format(code=shown, url=self._url), sender))
         return from_header(sender) + letter.as_bytes()

@@ -1,4 +1,4 @@
-"""How notifications handles events, its own too. Begin at the bottom: ``reactions`` lists what each event causes."""
+"""How notifications handles events, its own too. Begin at the bottom: ``handlers`` lists what each event causes."""
 
 from collections.abc import Awaitable, Callable, Sequence
 from datetime import timedelta
@@ -10,8 +10,8 @@ from services.notifications.delivery.usecases.member_webhooks import create_memb
 from services.notifications.endpoints import store as endpoints
 from services.notifications.endpoints.store import machine_now
 from services.notifications.mail.store.mandates import note_machines
-from services.notifications.mail.usecases.letters import write_letter, write_to_former_addresses
-from services.notifications.mail.usecases.mandate_letters import (
+from services.notifications.mail.usecases.emails import write_email, write_to_former_addresses
+from services.notifications.mail.usecases.mandate_emails import (
     write_of_end,
     write_to_representatives,
 )
@@ -75,173 +75,173 @@ from shared.contracts.notifications import (
 from shared.contracts.pending import PendingActAdvanced
 from shared.db.roster import highest_version
 from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
-from shared.db.rulebooks import keep_rulebook, rulebook_in_force
-from shared.db.transaction import Work
+from shared.db.rulebooks import rulebook_in_force, save_rulebook_copy
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Issuer, Role
 from shared.kernel.ids import least_id
 from shared.logs import get_logger
-from shared.messaging.handler import Reaction, Reactions, each
+from shared.messaging.handler import EventHandler, EventHandlers, each
 
 log = get_logger(__name__)
 
 NEWS = timedelta(days=30)
 """What is older needs no letter. If its event is handled again after an upgrade, its letter can be sent and deleted."""
 
-OwnWords = Callable[[Work, str], Awaitable[Words | None]]
+OwnWords = Callable[[Transaction, str], Awaitable[Words | None]]
 """Finds the words that replace the built-in ones in the notices about an event type."""
 
 
-def tell_of_event(own_words: OwnWords, *, sends_mail: bool) -> Reaction:
+def tell_of_event(own_words: OwnWords, *, sends_mail: bool) -> EventHandler:
     """Give the news of an event with a template: a notice to members or officers, or a letter if e-mail is sent."""
 
-    async def tell(work: Work, event: Event) -> None:
+    async def tell(tx: Transaction, event: Event) -> None:
         address = address_in(event)
         is_for_authority = isinstance(event, PendingActAdvanced) and event.role == Role.AUTHORITY
         if address is None and not is_for_authority:
-            news = await _announcement_of(work, event, own_words)
-            announcement = await with_successors(work, event, news)
+            news = await _announcement_of(tx, event, own_words)
+            announcement = await with_successors(tx, event, news)
             digest = digest_of(event)
-            await give_notice_of_announcement(work, announcement, work.event_id, digest)
-        elif sends_mail and work.event_id > least_id("evt", await machine_now(work) - NEWS):
-            news = await _announcement_of(work, event, own_words)
+            await give_notice_of_announcement(tx, announcement, tx.event_id, digest)
+        elif sends_mail and tx.event_id > least_id("evt", await machine_now(tx) - NEWS):
+            news = await _announcement_of(tx, event, own_words)
             if address is None:
-                await write_to_authority(work, news)  # it has no inbox
+                await write_to_authority(tx, news)  # it has no inbox
             else:
                 texts = list(zip(news.title, news.body, strict=True))
-                await write_letter(work, work.event_id, address, texts, news.link)
+                await write_email(tx, tx.event_id, address, texts, news.link)
 
     return each(tell)
 
 
-async def _announcement_of(work: Work, event: Event, own_words: OwnWords) -> Announcement:
+async def _announcement_of(tx: Transaction, event: Event, own_words: OwnWords) -> Announcement:
     """The text about an event, in the operator's own words if there are any."""
-    own = await own_words(work, event.type)
+    own = await own_words(tx, event.type)
     ballot = version = None
     if isinstance(event, ConventionPromulgated | ConventionCameIntoForce):
-        version = await find_description(work, event.convention_id, event.version)
+        version = await find_description(tx, event.convention_id, event.version)
     if isinstance(event, ProposalReminderDue | ProposalVotesCast):
-        ballot = await title_of_proposal(work, event.proposal_id)
-    entry = await explanation_of(work, work.event_id) if isinstance(event, MatterUpdated) else None
-    background = Background(await rulebook_in_force(work), ballot, version, entry)
+        ballot = await title_of_proposal(tx, event.proposal_id)
+    entry = await explanation_of(tx, tx.event_id) if isinstance(event, MatterUpdated) else None
+    background = Background(await rulebook_in_force(tx), ballot, version, entry)
     try:
-        return announcement_of(event, work.zone, own, background)
+        return announcement_of(event, tx.zone, own, background)
     except Exception:
         if own is None:
             raise
         log.exception(
             "own_words_failed", type=event.type
         )  # members must get the notice all the same
-        return announcement_of(event, work.zone, background=background)
+        return announcement_of(event, tx.zone, background=background)
 
 
-async def _send_webhooks(work: Work, events: Sequence[Any]) -> None:
+async def _send_webhooks(tx: Transaction, events: Sequence[Any]) -> None:
     """Send webhooks about changes to a member's own data, but not again while the roster is rebuilt."""
-    known = await highest_version(work)
+    known = await highest_version(tx)
     news = [e for e in events if getattr(e, "register_version", known + 1) > known]
-    await create_member_webhooks(work, news)
+    await create_member_webhooks(tx, news)
 
 
-def update_roster(issuer: Issuer | None, sender: str | None) -> Reaction:
+def update_roster(issuer: Issuer | None, sender: str | None) -> EventHandler:
     """Enter changes in the roster, and write to the people whose mandates begin or end.
 
     ``issuer`` knows them by address; None if no e-mail is sent to them.
     """
 
-    async def enter(work: Work, events: Sequence[Any]) -> None:
+    async def enter(tx: Transaction, events: Sequence[Any]) -> None:
         given = (e for e in events if isinstance(e, RepresentativeAppointed))
         await note_machines(
-            work, (e.representative_id for e in given if e.kind is MandateKind.MACHINE)
+            tx, (e.representative_id for e in given if e.kind is MandateKind.MACHINE)
         )
-        await note_mergers(work, events)
-        known = await highest_version(work)
-        news = [c for c in await enter_changes(work, events) if c.register_version > known]
+        await note_mergers(tx, events)
+        known = await highest_version(tx)
+        news = [c for c in await enter_changes(tx, events) if c.register_version > known]
         if joined := [c.register_version for c in news if isinstance(c, MemberAcceded)]:
-            await unmute_returned(work, joined)
+            await unmute_returned(tx, joined)
         if issuer is not None:
-            await write_to_representatives(work, news, issuer, sender or "")
+            await write_to_representatives(tx, news, issuer, sender or "")
 
-    return Reaction(enter, at_once=True)
+    return EventHandler(enter, at_once=True)
 
 
-def tell_former_holder(issuer: Issuer | None, sender: str | None) -> Reaction:
+def tell_former_holder(issuer: Issuer | None, sender: str | None) -> EventHandler:
     """Write to the person whose mandate has run out, who cannot read the unit's notice any more."""
 
-    async def tell(work: Work, event: MandateExpiring) -> None:
-        if issuer is not None and event.is_over and work.now - event.valid_until <= NEWS:
-            await write_of_end(work, event.representative_id, issuer, sender or "")
+    async def tell(tx: Transaction, event: MandateExpiring) -> None:
+        if issuer is not None and event.is_over and tx.now - event.valid_until <= NEWS:
+            await write_of_end(tx, event.representative_id, issuer, sender or "")
 
     return each(tell)
 
 
-def tell_former_units(issuer: Issuer | None, sender: str) -> Reaction:
+def tell_former_units(issuer: Issuer | None, sender: str) -> EventHandler:
     """Send an answer to the last address of a unit that has left. ``issuer``: see ``update_roster``."""
 
-    async def tell(work: Work, event: Event) -> None:
-        if work.event_id > least_id("evt", await machine_now(work) - NEWS):
-            await write_after_exit(work, event, issuer, sender)
+    async def tell(tx: Transaction, event: Event) -> None:
+        if tx.event_id > least_id("evt", await machine_now(tx) - NEWS):
+            await write_after_exit(tx, event, issuer, sender)
 
     return each(tell)
 
 
-def tell_of_officer(issuer: Issuer | None) -> Reaction:
+def tell_of_officer(issuer: Issuer | None) -> EventHandler:
     """Write to all officers that one has come, gone or was changed. ``issuer``: see ``update_roster``."""
 
-    async def tell(work: Work, event: OfficerChanged) -> None:
-        if issuer is not None and work.event_id > least_id("evt", await machine_now(work) - NEWS):
-            await write_of_officer(work, event)
+    async def tell(tx: Transaction, event: OfficerChanged) -> None:
+        if issuer is not None and tx.event_id > least_id("evt", await machine_now(tx) - NEWS):
+            await write_of_officer(tx, event)
 
     return each(tell)
 
 
-def tell_of_code(issuer: Issuer | None, own_words: OwnWords) -> Reaction:
+def tell_of_code(issuer: Issuer | None, own_words: OwnWords) -> EventHandler:
     """Send the notice about a code or a new phone as e-mail, too. ``issuer``: see ``update_roster``."""
 
-    async def tell(work: Work, event: OfficerCodeReported) -> None:
-        if issuer is not None and work.event_id > least_id("evt", await machine_now(work) - NEWS):
-            news = await _announcement_of(work, event, own_words)
-            await write_of_code(work, event.officer_id, news)
+    async def tell(tx: Transaction, event: OfficerCodeReported) -> None:
+        if issuer is not None and tx.event_id > least_id("evt", await machine_now(tx) - NEWS):
+            news = await _announcement_of(tx, event, own_words)
+            await write_of_code(tx, event.officer_id, news)
 
     return each(tell)
 
 
-def save_contacts(sender: str | None) -> Reaction:
+def save_contacts(sender: str | None) -> EventHandler:
     """Save the addresses to which members get their notices as e-mail, and write to the former ones.
 
     ``sender``: of the e-mail, None if none is sent.
     """
 
-    async def save(work: Work, event: ContactsAnnounced) -> None:
+    async def save(tx: Transaction, event: ContactsAnnounced) -> None:
         contacts = {c.member_id: c.email for c in event.contacts}
         if sender is not None:
-            await write_to_former_addresses(work, contacts, sender)
-        await unmute_for_new_contacts(work, contacts)
-        await endpoints.save_contacts(work, contacts)
+            await write_to_former_addresses(tx, contacts, sender)
+        await unmute_for_new_contacts(tx, contacts)
+        await endpoints.save_contacts(tx, contacts)
 
     return each(save)
 
 
-async def _keep(_work: Work, _events: Sequence[Any]) -> None:
+async def _keep(_tx: Transaction, _events: Sequence[Any]) -> None:
     """The event inbox keeps it for the notice about the next event."""
 
 
-_WEBHOOKS = Reaction(_send_webhooks, at_once=True)
+_WEBHOOKS = EventHandler(_send_webhooks, at_once=True)
 
 
-def reactions(issuer: Issuer | None, sender: str | None, own_words: OwnWords) -> Reactions:
-    """The reactions of notifications. ``issuer``: see ``update_roster``. ``sender``: see ``save_contacts``."""
+def handlers(issuer: Issuer | None, sender: str | None, own_words: OwnWords) -> EventHandlers:
+    """The event handlers of notifications. ``issuer``: see ``update_roster``. ``sender``: see ``save_contacts``."""
     enter = update_roster(issuer, sender)
     tell_of = tell_of_event(own_words, sends_mail=sender is not None)
     # A later key replaces an earlier one, so an event with a template and more to do repeats ``tell_of``.
-    found: dict[type[Event], list[Reaction]] = {
+    found: dict[type[Event], list[EventHandler]] = {
         # Webhooks come first: once the roster has a change, they take it for an old one.
         **{event: [_WEBHOOKS, enter] for event in ROSTER_EVENTS},
         MemberEndingAnnounced: [_WEBHOOKS],
         MemberEndingRetracted: [_WEBHOOKS],
         ContactsAnnounced: [save_contacts(sender)],
         DataDeleted: [each(delete_copies)],
-        MatterExplained: [Reaction(_keep, at_once=True)],
+        MatterExplained: [EventHandler(_keep, at_once=True)],
         OfficerChanged: [tell_of_officer(issuer), each(follow_officer)],
-        RulebookInForce: [each(keep_rulebook)],
+        RulebookInForce: [each(save_rulebook_copy)],
         DaysEntered: [each(follow_days)],
         **{CATALOG[type].event: [tell_of] for type in TEMPLATES},
         OfficerCodeReported: [tell_of, tell_of_code(issuer, own_words)],

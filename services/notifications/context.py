@@ -6,11 +6,11 @@ from fastapi import Depends
 
 from services.notifications.sealing import Keyring
 from services.notifications.settings import NotificationsSettings
-from shared.http.desk import Desk
+from shared.http.context import RequestContext
 from shared.kernel.actor import Role
 
 
-class NotificationsDesk(Desk):
+class NotificationsContext(RequestContext):
     """Shows the resources of notifications."""
 
     settings: NotificationsSettings
@@ -26,4 +26,4 @@ class NotificationsDesk(Desk):
         return self.actor.has(Role.SECRETARY)
 
 
-CurrentDesk = Annotated[NotificationsDesk, Depends(NotificationsDesk.of_request)]
+CurrentContext = Annotated[NotificationsContext, Depends(NotificationsContext.of_request)]

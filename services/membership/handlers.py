@@ -2,9 +2,9 @@
 
 from functools import partial
 
-from services.membership.applications.store import keep_version
+from services.membership.applications.store import save_version_copy
 from services.membership.applications.usecases.returning import enter_founding_unit
-from services.membership.bulletins.store import keep_checkpoint
+from services.membership.bulletins.store import save_checkpoint_copy
 from services.membership.endings import usecases as endings
 from services.membership.members.usecases import note_refused_email
 from services.membership.overview.usecases import follow_days
@@ -27,16 +27,18 @@ from shared.contracts.cases import (
 )
 from shared.contracts.former_units import FormerUnitsListed
 from shared.contracts.notifications import ContactUnreachable, LogSigned, PetitionersListed
-from shared.db.rulebooks import keep_rulebook
-from shared.db.transaction import Work
+from shared.db.rulebooks import save_rulebook_copy
+from shared.db.transaction import Transaction
 from shared.kernel.actor import Issuer, Subject
-from shared.messaging.handler import Reactions, each
+from shared.messaging.handler import EventHandlers, each
 
 
-async def when_cancellation_decided_end_membership(work: Work, event: CancellationDecided) -> None:
+async def when_cancellation_decided_end_membership(
+    tx: Transaction, event: CancellationDecided
+) -> None:
     """End the membership of a unit that was cancelled in a case (Art. 23)."""
     await endings.cancel_membership(
-        work,
+        tx,
         event.member_id,
         Cancellation(
             event.case_id,
@@ -47,27 +49,27 @@ async def when_cancellation_decided_end_membership(work: Work, event: Cancellati
     )
 
 
-async def when_cancellation_stayed_let_it_wait(work: Work, event: CancellationStayed) -> None:
+async def when_cancellation_stayed_let_it_wait(tx: Transaction, event: CancellationStayed) -> None:
     """The unit stays a member while its case looks at the cancellation again (Art. 23)."""
-    await endings.stay_cancellation(work, event.member_id, event.case_id)
+    await endings.stay_cancellation(tx, event.member_id, event.case_id)
 
 
-async def when_measure_annulled_restore_membership(work: Work, event: MeasureAnnulled) -> None:
+async def when_measure_annulled_restore_membership(tx: Transaction, event: MeasureAnnulled) -> None:
     """Reinstate or readmit a unit after the annulment of its cancellation (Art. 23)."""
     await endings.annul_cancellation(
-        work,
+        tx,
         event.member_id,
         Annulment(event.case_id, AnnulmentOutcome(event.outcome), event.readmitted_from),
     )
 
 
-async def when_roll_requested_certify_it(work: Work, event: RollRequested) -> None:
+async def when_roll_requested_certify_it(tx: Transaction, event: RollRequested) -> None:
     """Certify the roll for a ballot (Art. 27)."""
-    await certify_roll(work, event.proposal_id)
+    await certify_roll(tx, event.proposal_id)
 
 
 async def when_convention_founded_enter_initiating_units(
-    work: Work, event: ConventionFounded
+    tx: Transaction, event: ConventionFounded
 ) -> None:
     """Make the initiating units members without an application, from the day the convention is valid (Art. 26)."""
     for unit in event.initiating_units:
@@ -79,7 +81,7 @@ async def when_convention_founded_enter_initiating_units(
             contact_email=unit.contact_email,
         )
         await enter_founding_unit(
-            work,
+            tx,
             unit.identifier,
             particulars,
             event.valid_on,
@@ -87,34 +89,36 @@ async def when_convention_founded_enter_initiating_units(
         )
 
 
-async def when_convention_described_keep_version(work: Work, event: ConventionDescribed) -> None:
+async def when_convention_described_keep_version(
+    tx: Transaction, event: ConventionDescribed
+) -> None:
     """An accession records the wording that the unit signs (Art. 26)."""
-    await keep_version(work, event.version, event.in_force_on, event.text_digest)
+    await save_version_copy(tx, event.version, event.in_force_on, event.text_digest)
 
 
-async def when_log_signed_keep_checkpoint(work: Work, event: LogSigned) -> None:
+async def when_log_signed_keep_checkpoint(tx: Transaction, event: LogSigned) -> None:
     """The next bulletin has the newest checkpoint of the public log."""
-    await keep_checkpoint(work, event.checkpoint)
+    await save_checkpoint_copy(tx, event.checkpoint)
 
 
-async def when_former_units_listed_keep_them(work: Work, event: FormerUnitsListed) -> None:
+async def when_former_units_listed_keep_them(tx: Transaction, event: FormerUnitsListed) -> None:
     """Their last contact addresses are not deleted."""
     await keep_open_matters(
-        work, event.type.partition(".")[0], [unit.member_id for unit in event.units]
+        tx, event.type.partition(".")[0], [unit.member_id for unit in event.units]
     )
 
 
-async def when_contact_unreachable_mark_unit(work: Work, event: ContactUnreachable) -> None:
+async def when_contact_unreachable_mark_unit(tx: Transaction, event: ContactUnreachable) -> None:
     """The unit is on the registrars' list until it has another address."""
-    await note_refused_email(work, event.member_id, event.email)
+    await note_refused_email(tx, event.member_id, event.email)
 
 
-REACTIONS: Reactions = {
+EVENT_HANDLERS: EventHandlers = {
     ContactUnreachable: [each(when_contact_unreachable_mark_unit)],
     UnitsInCasesListed: [each(when_former_units_listed_keep_them)],
     PetitionersListed: [each(when_former_units_listed_keep_them)],
     LogSigned: [each(when_log_signed_keep_checkpoint)],
-    RulebookInForce: [each(keep_rulebook)],
+    RulebookInForce: [each(save_rulebook_copy)],
     CancellationDecided: [each(when_cancellation_decided_end_membership)],
     CancellationStayed: [each(when_cancellation_stayed_let_it_wait)],
     MeasureAnnulled: [each(when_measure_annulled_restore_membership)],
@@ -124,6 +128,6 @@ REACTIONS: Reactions = {
 }
 
 
-def reactions(issuer: Issuer) -> Reactions:
-    """All reactions. ``issuer`` says whether the signatories of an application have addresses."""
-    return {**REACTIONS, DaysEntered: [each(partial(follow_days, issuer))]}
+def handlers(issuer: Issuer) -> EventHandlers:
+    """All event handlers. ``issuer`` says whether the signatories of an application have addresses."""
+    return {**EVENT_HANDLERS, DaysEntered: [each(partial(follow_days, issuer))]}

@@ -9,38 +9,36 @@ from services.amendments.text_import.usecases import note_result
 from shared.contracts.base import RegisterChange
 from shared.contracts.cases import TextApplied
 from shared.contracts.membership import OfficerChanged, RollCertified
-from shared.db.officers import keep_officer
+from shared.db.officers import save_officer_copy
 from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
-from shared.db.transaction import Work
-from shared.messaging.handler import Reaction, Reactions, each
+from shared.db.transaction import Transaction
+from shared.messaging.handler import EventHandler, EventHandlers, each
 
 
-async def when_register_changed(work: Work, changes: Sequence[RegisterChange]) -> None:
+async def when_register_changed(tx: Transaction, changes: Sequence[RegisterChange]) -> None:
     """Update the roster, and call the ballots of proposals that now have enough supporters (Art. 27).
 
     The number of supporters that a proposal needs falls when members leave.
     """
-    await enter_changes(work, changes)
-    await call_supported(work)
+    await enter_changes(tx, changes)
+    await call_supported(tx)
 
 
-async def when_roll_certified(work: Work, event: RollCertified) -> None:
+async def when_roll_certified(tx: Transaction, event: RollCertified) -> None:
     """Store the certified roll of a ballot, and open the ballot if the roster agrees with the roll (Art. 27)."""
-    await take_roll(
-        work, event.proposal_id, Roll(event.register_version, event.count, event.digest)
-    )
+    await take_roll(tx, event.proposal_id, Roll(event.register_version, event.count, event.digest))
 
 
-async def when_text_applied(work: Work, _: TextApplied) -> None:
+async def when_text_applied(tx: Transaction, _: TextApplied) -> None:
     """Keep the text by which a member was judged (Art. 22, 27)."""
-    await note_result(work)
+    await note_result(tx)
 
 
-_KEEP_ROSTER = Reaction(when_register_changed, at_once=True)
+_KEEP_ROSTER = EventHandler(when_register_changed, at_once=True)
 
-REACTIONS: Reactions = {
+EVENT_HANDLERS: EventHandlers = {
     **{event: [_KEEP_ROSTER] for event in ROSTER_EVENTS},
-    OfficerChanged: [each(keep_officer)],
+    OfficerChanged: [each(save_officer_copy)],
     TextApplied: [each(when_text_applied)],
     RollCertified: [each(when_roll_certified)],
 }

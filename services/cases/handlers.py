@@ -11,7 +11,7 @@ from services.cases.overview.usecases import (
     follow_days,
 )
 from services.cases.violations.domain import Version
-from services.cases.violations.store import keep_version
+from services.cases.violations.store import save_version_copy
 from shared.contracts.amendments import (
     ConventionDescribed,
     ConventionPromulgated,
@@ -30,57 +30,57 @@ from shared.contracts.membership import (
 )
 from shared.db.roster import highest_version
 from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
-from shared.db.rulebooks import keep_rulebook
-from shared.db.transaction import Work
+from shared.db.rulebooks import save_rulebook_copy
+from shared.db.transaction import Transaction
 from shared.logs import get_logger
-from shared.messaging.handler import Reaction, Reactions, each
+from shared.messaging.handler import EventHandler, EventHandlers, each
 
 log = get_logger(__name__)
 
 
 async def when_identified(
-    work: Work, events: Sequence[MemberAcceded | MemberParticularsChanged]
+    tx: Transaction, events: Sequence[MemberAcceded | MemberParticularsChanged]
 ) -> None:
     """Store the identifiers of members."""
-    await keep_identifiers(work, {(event.member_id, event.identifier) for event in events})
+    await keep_identifiers(tx, {(event.member_id, event.identifier) for event in events})
 
 
-async def when_register_changed(work: Work, changes: Sequence[RegisterChange]) -> None:
+async def when_register_changed(tx: Transaction, changes: Sequence[RegisterChange]) -> None:
     """Update the roster, and act on the endings, reversals and mandates that it did not have. A rebuild repeats all changes."""
-    known = await highest_version(work)
-    news = [c for c in await enter_changes(work, changes) if c.register_version > known]
+    known = await highest_version(tx)
+    news = [c for c in await enter_changes(tx, changes) if c.register_version > known]
     for change in news:
-        await follow_membership(work, change)
+        await follow_membership(tx, change)
     if mandates := [c.representative_id for c in news if isinstance(c, RepresentativeAppointed)]:
-        await alert_to_mandates(work, mandates)
+        await alert_to_mandates(tx, mandates)
 
 
-async def when_cancellation_moot(work: Work, event: MemberCancellationMoot) -> None:
+async def when_cancellation_moot(tx: Transaction, event: MemberCancellationMoot) -> None:
     """Record that the unit had left before its cancellation took effect (Art. 23)."""
-    await enter_effect(work, event.case_id, Effect("moot", ended_by=event.ended_by.value))
+    await enter_effect(tx, event.case_id, Effect("moot", ended_by=event.ended_by.value))
 
 
-async def when_cancellation_counted(work: Work, event: MemberCancellationCounted) -> None:
+async def when_cancellation_counted(tx: Transaction, event: MemberCancellationCounted) -> None:
     """Record that a cancellation has taken the place of an annulled one (Art. 23)."""
-    await enter_effect(work, event.case_id, Effect("ended", effective_on=event.effective_on))
+    await enter_effect(tx, event.case_id, Effect("ended", effective_on=event.effective_on))
 
 
-async def when_convention_promulgated(work: Work, event: ConventionPromulgated) -> None:
+async def when_convention_promulgated(tx: Transaction, event: ConventionPromulgated) -> None:
     """Store a version of the convention. Conduct is judged by the wording in force at the time (Art. 22)."""
-    await keep_version(work, Version(event.version, event.in_force_on, event.changed))
+    await save_version_copy(tx, Version(event.version, event.in_force_on, event.changed))
 
 
-async def when_convention_described(work: Work, event: ConventionDescribed) -> None:
+async def when_convention_described(tx: Transaction, event: ConventionDescribed) -> None:
     """Store a version with its repeals. Nobody can infringe a provision after its repeal (Art. 22)."""
-    await keep_version(
-        work, Version(event.version, event.in_force_on, event.changed, event.repealed)
+    await save_version_copy(
+        tx, Version(event.version, event.in_force_on, event.changed, event.repealed)
     )
 
 
-_KEEP_ROSTER = Reaction(when_register_changed, at_once=True)
-_KEEP_IDENTIFIERS = Reaction(when_identified, at_once=True)
+_KEEP_ROSTER = EventHandler(when_register_changed, at_once=True)
+_KEEP_IDENTIFIERS = EventHandler(when_identified, at_once=True)
 
-REACTIONS: Reactions = {
+EVENT_HANDLERS: EventHandlers = {
     **{event: [_KEEP_ROSTER] for event in ROSTER_EVENTS},
     MemberAcceded: [_KEEP_ROSTER, _KEEP_IDENTIFIERS],
     MemberParticularsChanged: [_KEEP_ROSTER, _KEEP_IDENTIFIERS],
@@ -88,7 +88,7 @@ REACTIONS: Reactions = {
     MemberCancellationCounted: [each(when_cancellation_counted)],
     RegisterChangeRefused: [each(apply_to_matters)],
     OfficerChanged: [each(follow_officer)],
-    RulebookInForce: [each(keep_rulebook)],
+    RulebookInForce: [each(save_rulebook_copy)],
     DaysEntered: [each(follow_days)],
     ConventionPromulgated: [each(when_convention_promulgated)],
     ConventionDescribed: [each(when_convention_described)],
