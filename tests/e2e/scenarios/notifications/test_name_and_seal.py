@@ -164,10 +164,10 @@ async def test_many_pages_cost_one_call_and_the_page_for_complaints_none(
     assert ("Yunchuan" in complaints, "/v1/association" in complaints) == (True, False)
     async with new_pages(network) as visitor:
         await visitor.get("/en/oversight")
-        assert network.approval_request == []
+        assert network.asked == []
         for _ in range(3):
             assert "Yunchuan" in (await visitor.get("/en/members")).text
-    assert network.approval_request.count("/v1/association") == 1
+    assert network.asked.count("/v1/association") == 1
 
 
 async def test_pages_open_with_the_last_name_while_notifications_hangs(
@@ -181,7 +181,7 @@ async def test_pages_open_with_the_last_name_while_notifications_hangs(
         for _ in range(2):
             page = await visitor.get("/en/members")
             assert (page.status_code, "Yunchuan" in page.text) == (200, True)
-    assert network.approval_request.count("/v1/association") == 2, "only one page has waited"
+    assert network.asked.count("/v1/association") == 2, "only one page has waited"
 
 
 async def test_the_page_and_the_email_to_sign_in_name_the_association(

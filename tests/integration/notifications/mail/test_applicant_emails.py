@@ -159,7 +159,7 @@ async def test_old_letters_are_deleted(office: Office) -> None:
     await office.run_timer("send_letters")
     assert await office.run_timer("delete_old_letters") == 0
     await office.advance(timedelta(days=100))
-    assert await office.run_timer("delete_old_emails") == 1
+    assert await office.run_timer("delete_old_letters") == 1
     assert await office.scalar("SELECT count(*) FROM letters") == 0
 
 
