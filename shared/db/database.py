@@ -59,7 +59,6 @@ class Database:
         listen(self.engine.sync_engine, "checkout", _refuse_unusable)
         listen(self.engine.sync_engine, "handle_error", handle_error)
         listen(self.engine.sync_engine, "handle_error", self._note_full_disk)
-        self._autocommit = self.engine.execution_options(isolation_level="AUTOCOMMIT")
         self.wakeups = Wakeups(self.engine, self.read)
         self._full_until = 0.0
 
@@ -71,7 +70,8 @@ class Database:
     @asynccontextmanager
     async def read(self) -> AsyncIterator[Reader]:
         """Read without a transaction. Each statement sees the data that is committed when it starts."""
-        async with _connected(self._autocommit) as connection:
+        async with _connected(self.engine) as connection:
+            await connection.execution_options(isolation_level="AUTOCOMMIT")  # no BEGIN and COMMIT
             yield Reader(connection, self._zone)
 
     @asynccontextmanager

@@ -54,6 +54,7 @@ NEVER_SENT_HEADERS = {
     "POST /v1/convention/imports: response 201.header ETag is gone",
     "POST /v1/convention/translations: response 201.header ETag is gone",
     "POST /v1/convention/translations: response 201.header Location is gone",
+    "POST /v1/days-off: response 200.header ETag is gone",
     "POST /v1/documents: response 201.header ETag is gone",
     "POST /v1/documents: response 201.header Location is gone",
     "POST /v1/founding: response 201.header ETag is gone",
