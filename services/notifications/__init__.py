@@ -1,5 +1,5 @@
-"""Notifications: circulars and notices to members, and webhooks to members' systems.
+"""The notifications service: circulars and notices to members, and webhooks to members' systems.
 
-Owns: circulars and their numbers, notices, what each member has read and acknowledged, webhook endpoints with their
-delivery log, and a roster.
+The service owns circulars and their numbers, notices, each member's read and acknowledgment status, webhook endpoints
+with their delivery log, and a roster (a local copy of the member register).
 """

@@ -1,4 +1,4 @@
-"""``python -m services.notifications`` runs notifications in a separate process."""
+"""Entry point for ``python -m services.notifications``, which runs the service as a separate process."""
 
 from services.notifications.service import notifications
 from shared.serve import main

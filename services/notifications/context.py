@@ -1,4 +1,4 @@
-"""The request context of the notifications routes."""
+"""The request context for the routes of the notifications service."""
 
 from typing import Annotated
 
@@ -11,18 +11,18 @@ from shared.kernel.actor import Role
 
 
 class NotificationsContext(RequestContext):
-    """Shows the resources of notifications."""
+    """Request context that gives routes access to the settings of the notifications service."""
 
     settings: NotificationsSettings
 
     @property
     def keyring(self) -> Keyring:
-        """The keys that encrypt the secrets of endpoints."""
+        """The keyring that encrypts the secrets of webhook endpoints."""
         return self.settings.keyring
 
     @property
     def is_secretary(self) -> bool:
-        """Whether the caller writes circulars and answers petitions."""
+        """Whether the caller has the secretary role, which writes circulars and answers petitions."""
         return self.actor.has(Role.SECRETARY)
 
 

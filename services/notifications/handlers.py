@@ -1,4 +1,7 @@
-"""How notifications handles events, its own too. Begin at the bottom: ``handlers`` lists what each event causes."""
+"""Event handlers of the notifications service, for its own events and those of other services.
+
+``handlers()``, at the end of the module, maps each event type to its handlers.
+"""
 
 from collections.abc import Awaitable, Callable, Sequence
 from datetime import timedelta
@@ -85,14 +88,21 @@ from shared.messaging.handler import EventHandler, EventHandlers, each
 log = get_logger(__name__)
 
 NEWS = timedelta(days=30)
-"""What is older needs no letter. If its event is handled again after an upgrade, its letter can be sent and deleted."""
+"""Maximum age of an event that still triggers an e-mail.
+
+When an older event is handled again after an upgrade, its e-mail may already have been sent and deleted.
+"""
 
 OwnWords = Callable[[Transaction, str], Awaitable[Words | None]]
-"""Finds the words that replace the built-in ones in the notices about an event type."""
+"""A function that looks up the custom wording, if any, that replaces the built-in notice text for an event type."""
 
 
 def tell_of_event(own_words: OwnWords, *, sends_mail: bool) -> EventHandler:
-    """Give the news of an event with a template: a notice to members or officers, or a letter if e-mail is sent."""
+    """Return a handler that renders an event's template and notifies the recipients.
+
+    Members and officers get a notice in their inbox. Recipients without an inbox get an e-mail instead, if
+    ``sends_mail`` is true.
+    """
 
     async def tell(tx: Transaction, event: Event) -> None:
         address = address_in(event)
@@ -105,7 +115,7 @@ def tell_of_event(own_words: OwnWords, *, sends_mail: bool) -> EventHandler:
         elif sends_mail and tx.event_id > least_id("evt", await machine_now(tx) - NEWS):
             news = await _announcement_of(tx, event, own_words)
             if address is None:
-                await write_to_authority(tx, news)  # it has no inbox
+                await write_to_authority(tx, news)  # the authority has no inbox
             else:
                 texts = list(zip(news.title, news.body, strict=True))
                 await write_email(tx, tx.event_id, address, texts, news.link)
@@ -114,7 +124,7 @@ def tell_of_event(own_words: OwnWords, *, sends_mail: bool) -> EventHandler:
 
 
 async def _announcement_of(tx: Transaction, event: Event, own_words: OwnWords) -> Announcement:
-    """The text about an event, in the operator's own words if there are any."""
+    """Render the notice text for an event, using the operator's custom wording if there is any."""
     own = await own_words(tx, event.type)
     ballot = version = None
     if isinstance(event, ConventionPromulgated | ConventionCameIntoForce):
@@ -128,23 +138,25 @@ async def _announcement_of(tx: Transaction, event: Event, own_words: OwnWords) -
     except Exception:
         if own is None:
             raise
-        log.exception(
-            "own_words_failed", type=event.type
-        )  # members must get the notice all the same
+        log.exception("own_words_failed", type=event.type)  # members must still get the notice
         return announcement_of(event, tx.zone, background=background)
 
 
 async def _send_webhooks(tx: Transaction, events: Sequence[Any]) -> None:
-    """Send webhooks about changes to a member's own data, but not again while the roster is rebuilt."""
+    """Queue webhooks about changes to a member's own data.
+
+    Changes that the roster has already seen are skipped, so that rebuilding the roster does not send them again.
+    """
     known = await highest_version(tx)
     news = [e for e in events if getattr(e, "register_version", known + 1) > known]
     await create_member_webhooks(tx, news)
 
 
 def update_roster(issuer: Issuer | None, sender: str | None) -> EventHandler:
-    """Enter changes in the roster, and write to the people whose mandates begin or end.
+    """Return a handler that applies changes of the member register to the roster, its local copy.
 
-    ``issuer`` knows them by address; None if no e-mail is sent to them.
+    The handler also e-mails the representatives whose mandates begin or end. ``issuer`` is the identity provider whose
+    accounts are e-mail addresses, or None if representatives get no e-mail.
     """
 
     async def enter(tx: Transaction, events: Sequence[Any]) -> None:
@@ -164,7 +176,10 @@ def update_roster(issuer: Issuer | None, sender: str | None) -> EventHandler:
 
 
 def tell_former_holder(issuer: Issuer | None, sender: str | None) -> EventHandler:
-    """Write to the person whose mandate has run out, who cannot read the unit's notice any more."""
+    """Return a handler that e-mails a representative whose mandate has expired.
+
+    The representative needs an e-mail because the unit's inbox is inaccessible without a mandate.
+    """
 
     async def tell(tx: Transaction, event: MandateExpiring) -> None:
         if issuer is not None and event.is_over and tx.now - event.valid_until <= NEWS:
@@ -174,7 +189,10 @@ def tell_former_holder(issuer: Issuer | None, sender: str | None) -> EventHandle
 
 
 def tell_former_units(issuer: Issuer | None, sender: str) -> EventHandler:
-    """Send an answer to the last address of a unit that has left. ``issuer``: see ``update_roster``."""
+    """Return a handler that e-mails news of a petition or a case to the last contact address of a former member.
+
+    See ``update_roster`` for ``issuer``.
+    """
 
     async def tell(tx: Transaction, event: Event) -> None:
         if tx.event_id > least_id("evt", await machine_now(tx) - NEWS):
@@ -184,7 +202,10 @@ def tell_former_units(issuer: Issuer | None, sender: str) -> EventHandler:
 
 
 def tell_of_officer(issuer: Issuer | None) -> EventHandler:
-    """Write to all officers that one has come, gone or was changed. ``issuer``: see ``update_roster``."""
+    """Return a handler that e-mails all officers when an officer is added, changed or removed.
+
+    No e-mail is sent if ``issuer`` is None.
+    """
 
     async def tell(tx: Transaction, event: OfficerChanged) -> None:
         if issuer is not None and tx.event_id > least_id("evt", await machine_now(tx) - NEWS):
@@ -194,7 +215,10 @@ def tell_of_officer(issuer: Issuer | None) -> EventHandler:
 
 
 def tell_of_code(issuer: Issuer | None, own_words: OwnWords) -> EventHandler:
-    """Send the notice about a code or a new phone as e-mail, too. ``issuer``: see ``update_roster``."""
+    """Return a handler that e-mails the notice about an officer's 2FA recovery codes or new authenticator app.
+
+    No e-mail is sent if ``issuer`` is None.
+    """
 
     async def tell(tx: Transaction, event: OfficerCodeReported) -> None:
         if issuer is not None and tx.event_id > least_id("evt", await machine_now(tx) - NEWS):
@@ -205,9 +229,9 @@ def tell_of_code(issuer: Issuer | None, own_words: OwnWords) -> EventHandler:
 
 
 def save_contacts(sender: str | None) -> EventHandler:
-    """Save the addresses to which members get their notices as e-mail, and write to the former ones.
+    """Return a handler that saves members' contact e-mail addresses and notifies each address that is replaced.
 
-    ``sender``: of the e-mail, None if none is sent.
+    ``sender`` is the From address, or None if e-mail is disabled.
     """
 
     async def save(tx: Transaction, event: ContactsAnnounced) -> None:
@@ -221,19 +245,25 @@ def save_contacts(sender: str | None) -> EventHandler:
 
 
 async def _keep(_tx: Transaction, _events: Sequence[Any]) -> None:
-    """The event inbox keeps it for the notice about the next event."""
+    """Do nothing, so that the event is only stored in the event inbox.
+
+    The handler of the following event reads it from there to compose its notice.
+    """
 
 
 _WEBHOOKS = EventHandler(_send_webhooks, at_once=True)
 
 
 def handlers(issuer: Issuer | None, sender: str | None, own_words: OwnWords) -> EventHandlers:
-    """The event handlers of notifications. ``issuer``: see ``update_roster``. ``sender``: see ``save_contacts``."""
+    """Return the service's event handlers by event type.
+
+    See ``update_roster`` for ``issuer`` and ``save_contacts`` for ``sender``.
+    """
     enter = update_roster(issuer, sender)
     tell_of = tell_of_event(own_words, sends_mail=sender is not None)
-    # A later key replaces an earlier one, so an event with a template and more to do repeats ``tell_of``.
+    # A later key overrides an earlier one, so an event with a template and other handlers must list ``notify`` again.
     found: dict[type[Event], list[EventHandler]] = {
-        # Webhooks come first: once the roster has a change, they take it for an old one.
+        # Webhooks must run first: they skip any change that is already in the roster.
         **{event: [_WEBHOOKS, enter] for event in ROSTER_EVENTS},
         MemberEndingAnnounced: [_WEBHOOKS],
         MemberEndingRetracted: [_WEBHOOKS],

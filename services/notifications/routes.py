@@ -1,4 +1,4 @@
-"""The routers of all subjects, in the order in which their paths are matched."""
+"""All routers of the notifications service, in the order in which their paths are matched."""
 
 from services.notifications.association import api as association
 from services.notifications.circulars import api as circulars

@@ -1,6 +1,6 @@
-"""Encrypts webhook secrets and response excerpts in the database, with AES-256-GCM.
+"""AES-256-GCM encryption for the webhook secrets and response excerpts stored in the database.
 
-A sealed value is bound to its row: it cannot be decrypted if it is copied to another row.
+An encrypted value is bound to its row: it cannot be decrypted if it is copied to another row.
 """
 
 import secrets
@@ -15,9 +15,10 @@ _NONCE_BYTES = 12
 
 
 class Keyring:
-    """Encryption keys of 32 bytes. The first key encrypts, all keys decrypt, so that keys can be replaced.
+    """A list of 32-byte encryption keys that supports key rotation.
 
-    ``former``: a keyring without the first key, or None. A sealed value consists of the nonce, the ciphertext and the tag.
+    The first key encrypts, and every key can decrypt. ``former`` is a keyring of all keys but the first, or None if
+    there are no others. An encrypted value consists of the nonce, the ciphertext and the authentication tag.
     """
 
     def __init__(self, keys: Sequence[bytes]) -> None:
@@ -29,28 +30,28 @@ class Keyring:
 
     @classmethod
     def parse(cls, text: str) -> "Keyring":
-        """A keyring with the keys in a setting. Raises ValueError."""
+        """Build a keyring from the comma-separated keys of a setting. Raise ``ValueError`` if a key is invalid."""
         return cls(keys_in(text))
 
     @classmethod
     def draw(cls) -> "Keyring":
-        """A keyring with one random key."""
+        """Generate a keyring with one random key."""
         return cls([secrets.token_bytes(KEY_BYTES)])
 
     def seal(self, value: bytes, row: str) -> bytes:
-        """Encrypt ``value`` for the row with the id ``row``."""
+        """Encrypt ``value`` and bind it to the database row whose id is ``row``."""
         nonce = secrets.token_bytes(_NONCE_BYTES)
         return nonce + self._ciphers[0].encrypt(nonce, value, row.encode())
 
     def open(self, sealed: bytes, row: str) -> bytes | None:
-        """Decrypt a value that was sealed for ``row``.
+        """Decrypt a value that was encrypted for the database row whose id is ``row``.
 
-        Returns None if the key is missing, the value is damaged, or it belongs to another row.
+        Return None if the key is missing, the value is corrupt, or it belongs to another row.
         """
         nonce, ciphertext = sealed[:_NONCE_BYTES], sealed[_NONCE_BYTES:]
         for cipher in self._ciphers:
             try:
                 return cipher.decrypt(nonce, ciphertext, row.encode())
-            except (InvalidTag, ValueError):  # ValueError: too short for a sealed value
+            except (InvalidTag, ValueError):  # ValueError: too short to be an encrypted value
                 continue
         return None

@@ -1,4 +1,7 @@
-"""Signs and opens the checkpoints of the public log (C2SP signed-note, tlog-checkpoint and tlog-cosignature)."""
+"""Signing and verification of the public log's checkpoints.
+
+The formats are C2SP signed-note, tlog-checkpoint and tlog-cosignature.
+"""
 
 import base64
 import hashlib
@@ -13,7 +16,7 @@ ID_BYTES, TIME_BYTES, KEY_BYTES = 4, 8, 32
 
 
 class LogKey:
-    """An Ed25519 key that signs checkpoints. ``origin`` is the name of the log."""
+    """An Ed25519 private key that signs checkpoints of the public log. ``origin`` is the name of the log."""
 
     def __init__(self, origin: str, seed: bytes) -> None:
         self._key = Ed25519PrivateKey.from_private_bytes(seed)
@@ -23,24 +26,24 @@ class LogKey:
 
     @property
     def verifier(self) -> str:
-        """The public key, in the form that tools for such logs take."""
+        """The public key in the ``name+id+key`` format that transparency log tools accept."""
         return f"{self._origin}+{self._id.hex()}+{base64.b64encode(self._public).decode()}"
 
     def signature(self, text: str) -> str:
-        """The signature line for ``text``."""
+        """Sign ``text`` and return the signature line for a signed note."""
         signed = base64.b64encode(self._id + self._key.sign(text.encode())).decode()
         return f"— {self._origin} {signed}\n"
 
 
 def checkpoint(origin: str, size: int, root: bytes, keys: Sequence[LogKey]) -> str:
-    """The signed statement that the log has ``size`` entries with this ``root``."""
+    """Return a signed checkpoint stating that the log has ``size`` entries and the root hash ``root``."""
     text = f"{origin}\n{size}\n{base64.b64encode(root).decode()}\n"
     return f"{text}\n{''.join(key.signature(text) for key in keys)}"
 
 
 @dataclass(frozen=True, slots=True)
 class Verifier:
-    """A public key of a log or of a witness. ``kind``: how it signs."""
+    """The public key of a transparency log or a witness. ``kind`` is the signature type: Ed25519 or cosignature."""
 
     name: str
     kind: bytes
@@ -48,7 +51,7 @@ class Verifier:
 
     @classmethod
     def parse(cls, text: str) -> "Verifier":
-        """Read ``name+id+key``. Raises ValueError."""
+        """Parse a public key in the ``name+id+key`` format. Raise ``ValueError`` if it is invalid."""
         try:
             name, id, encoded = text.split("+", 2)
             public = base64.b64decode(encoded, validate=True)
@@ -62,7 +65,7 @@ class Verifier:
         return cls(name, kind, key)
 
     def signature_in(self, note: str) -> str | None:
-        """The line of a signed note with a valid signature of this key, or None."""
+        """Return the line of a signed note that holds a valid signature by this key, or None if there is none."""
         text, _, lines = note.rpartition("\n\n")
         return next((x for x in lines.splitlines() if self._has_signed(f"{text}\n", x)), None)
 

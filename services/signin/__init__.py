@@ -1,1 +1,1 @@
-"""The built-in OpenID Connect provider: people sign in with a code by e-mail, systems with a credential."""
+"""The built-in OpenID Connect provider. People sign in with an e-mailed code, and systems with client credentials."""

@@ -1,4 +1,4 @@
-"""Keeps the authenticator apps of officers, with their printed codes, in files beside the issuer's key."""
+"""Storage for officers' authenticator apps (TOTP) and recovery codes, in files next to the token signing key."""
 
 import secrets
 import time
@@ -19,22 +19,32 @@ from shared.logs import get_logger
 log = get_logger(__name__)
 
 APPS = "officers"
-"""A folder beside the issuer's key, with a file for each officer who has an app. Without it, the officer gets a new secret."""
+"""Name of the directory, next to the signing key, with one file for each officer's authenticator app.
+
+An officer without a file gets a new TOTP secret at the next sign-in.
+"""
 
 ENDED = "ended-apps"
-"""A folder beside it, with an empty file for each app that the operator has ended, until all officers have heard of the next one."""
+"""Name of the directory with an empty marker file for each authenticator app that the operator has reset.
+
+A marker is removed once all officers have been notified of the replacement app.
+"""
 
 PRINTED = 10
 CODE_DIGITS = 12
-"""More than a code by e-mail has, because ten are valid at a time, and for years."""
+"""Number of digits in a recovery code.
+
+Recovery codes are longer than e-mailed sign-in codes, because ten are valid at a time, and for years.
+"""
 
 _APP = TypeAdapter(App)
 
 
 class Holder(NamedTuple):
-    """An officer. The app belongs to ``sub``, which stays when ``account``, the address, changes.
+    """The officer who owns an authenticator app.
 
-    ``departures``: how often the person has left office. An app from before the last time has ended.
+    The app is tied to ``sub``, which stays the same when the e-mail address in ``account`` changes. ``departures``
+    counts how often the person has left office. An app set up before the latest departure is invalid.
     """
 
     sub: str
@@ -43,7 +53,7 @@ class Holder(NamedTuple):
 
 
 class Apps:
-    """The apps of all officers. ``clock`` returns Unix seconds."""
+    """The store of all officers' authenticator apps and recovery codes. ``clock`` returns Unix time in seconds."""
 
     def __init__(self, signer: Signer, clock: Callable[[], float] = time.time) -> None:
         self.clock = clock
@@ -51,18 +61,20 @@ class Apps:
         self._in_memory: dict[str, App] = {}
 
     def new(self) -> App:
-        """An app with a secret of its own, which counts when it is kept."""
+        """Return an authenticator app with a new TOTP secret. It becomes active once it is saved."""
         return App(self._signer.key_id, secrets.token_hex(16))
 
     def find(self, holder: Holder) -> App | None:
-        """The officer's present app."""
+        """Return the officer's current authenticator app, or None if there is no valid one."""
         app = self._read(holder)
-        if app is None or app.key != self._signer.key_id:  # with another key, the secret is lost
+        if (
+            app is None or app.key != self._signer.key_id
+        ):  # the secret cannot be derived from another key
             return None
         return app if app.departures >= holder.departures else None
 
     def keep(self, holder: Holder, app: App) -> None:
-        """Make this the officer's app."""
+        """Save ``app`` as the officer's current authenticator app."""
         departures = max(app.departures, holder.departures)
         app = replace(app, account=holder.account, departures=departures)
         file = self._file(holder)
@@ -75,16 +87,22 @@ class Apps:
         draft.replace(file)
 
     def secret(self, holder: Holder, app: App) -> str:
-        """What the app computes its numbers from."""
+        """Derive the app's TOTP secret and return it in base32."""
         name = f"authenticator app {app.salt} of {holder.sub}"
-        return b32encode(self._signer.secret(name)[:20]).decode()  # as long as a SHA-1 hash
+        return b32encode(self._signer.secret(name)[:20]).decode()  # the length of a SHA-1 hash
 
     def after_number(self, holder: Holder, app: App, typed: str) -> App:
-        """``app`` after its number was typed. Nothing is kept. Raises WrongNumber and TooManyNumbers."""
+        """Verify a TOTP code and return the app with the code marked as used, without saving it.
+
+        Raise ``WrongTotpCode`` or ``TooManyTotpFailures`` if the code is rejected.
+        """
         return app.after_number(digits_in(typed), self.secret(holder, app), self.clock())
 
     def take_number(self, holder: Holder, app: App, typed: str) -> None:
-        """Use up a number of the officer's present ``app``, or count it as wrong. Raises WrongNumber and TooManyNumbers."""
+        """Verify a TOTP code for the officer's current app, and save it as used or as a failed attempt.
+
+        Raise ``WrongTotpCode`` or ``TooManyTotpFailures`` if the code is rejected.
+        """
         try:
             self.keep(holder, self.after_number(holder, app, typed))
         except WrongNumber:
@@ -92,7 +110,7 @@ class Apps:
             raise
 
     def take_printed(self, holder: Holder, typed: str) -> bool:
-        """Use up a printed code. False if the officer has no such code."""
+        """Consume one of the officer's printed recovery codes. Return False if ``typed`` matches none."""
         with suppress(WrongNumber):
             if app := self.find(holder):
                 self.keep(holder, app.after_printed(self._digest(app, typed)))
@@ -101,7 +119,9 @@ class Apps:
         return False
 
     def take_given(self, holder: Holder, typed: str) -> bool:
-        """The same for the code of a colleague."""
+        """Consume the 2FA reset code that a colleague issued to the officer. Return False if it is wrong or has
+        expired.
+        """
         app = self.find(holder)
         if app is None or not app.is_given(self._digest(app, typed), self.clock()):
             return False
@@ -109,19 +129,21 @@ class Apps:
         return True
 
     def print_codes(self, holder: Holder, app: App) -> list[str]:
-        """New codes for the officer's present ``app``. The earlier ones end."""
+        """Generate and return new recovery codes for the officer's current app, invalidating the previous ones."""
         codes = [_drawn() for _ in range(PRINTED)]
         self.keep(holder, replace(app, printed=tuple(self._digest(app, one) for one in codes)))
         return codes
 
     def give_code(self, holder: Holder, app: App) -> str:
-        """A code with which the officer can replace the present ``app``."""
+        """Generate and return a one-time reset code with which the officer can replace the current authenticator
+        app.
+        """
         code = _drawn()
         self.keep(holder, app.with_given(self._digest(app, code), self.clock()))
         return code
 
     def mark_of(self, holder: Holder) -> Path | None:
-        """The officer's file in ``ENDED``, if there is one."""
+        """Return the marker file showing that the operator has reset the officer's app, or None if there is none."""
         file = self._file(holder)
         return _mark(file) if file and _mark(file).exists() else None
 
@@ -143,7 +165,11 @@ class Apps:
 
 
 def files_in(folder: Path) -> dict[str, Path]:
-    """The files of the apps by address: the first one of each officer, and the one that was used last. ``folder``: of the key."""
+    """Return the files of all authenticator apps by e-mail address.
+
+    Each file is listed under the officer's original address and the most recently used one. ``folder`` is the directory
+    of the signing key.
+    """
     files = {file.name: file for file in (folder / APPS).glob("*@*")}
     for file in list(files.values()):
         with suppress(ValidationError):
@@ -152,7 +178,10 @@ def files_in(folder: Path) -> dict[str, Path]:
 
 
 def end_app(file: Path) -> None:
-    """End the app in one of ``files_in``, so that the officer sets up another."""
+    """Delete an authenticator app's file and leave a reset marker, so that the officer must set up a new app.
+
+    ``file`` is one of the paths from ``authenticator_files``.
+    """
     _mark(file).parent.mkdir(mode=0o700, exist_ok=True)
     _mark(file).touch()
     file.unlink()

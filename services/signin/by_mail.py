@@ -1,6 +1,7 @@
-"""Signs people in with a code by e-mail. There are no accounts: who controls an address is the person of that name.
+"""Passwordless sign-in with a one-time code sent by e-mail.
 
-Rights are kept elsewhere: mandates on the register, and officers in the membership service.
+There are no user accounts: a person's identity is the e-mail address that they control. Permissions are stored
+elsewhere: representatives' mandates in the member register, and officers' roles in the membership service.
 """
 
 import asyncio
@@ -15,7 +16,7 @@ import httpx
 from aiosmtplib import SMTPException
 from jinja2 import Environment, FileSystemLoader
 from starlette.applications import Starlette
-from starlette.background import BackgroundTask  # noqa: TID251 - here is no transaction
+from starlette.background import BackgroundTask  # noqa: TID251 - no transaction is open here
 from starlette.middleware import Middleware
 from starlette.requests import Request
 from starlette.responses import HTMLResponse, RedirectResponse, Response
@@ -50,7 +51,7 @@ log = get_logger(__name__)
 
 ATTEMPT = "gongyue_code"
 PAUSES = (1, 4, 15, 40)
-"""Seconds between attempts to send a code that somebody waits for, while the API or the mail server is away."""
+"""Delays in seconds between attempts to send a sign-in code while the API or the mail server is unavailable."""
 
 MESSAGES = {
     "address": "请输入有效的电子邮箱。Enter a valid e-mail address.",
@@ -76,9 +77,10 @@ def create_provider(
     transport: httpx.AsyncBaseTransport | None = None,
     clock: Callable[[], float] = time.monotonic,
 ) -> Starlette:
-    """The app of the provider as its own server (``gongyue issuer``). Run one process, because it has the codes in memory.
+    """Create the ASGI app that runs the OpenID Connect provider as a standalone server (``gongyue issuer``).
 
-    ``transport`` replaces the network in tests, and ``clock`` the time of the codes.
+    Run only one process, because the sign-in codes are held in memory. Tests can replace the HTTP ``transport``, and
+    the ``clock`` by which codes expire.
     """
     signer = Signer(key_file, issuer=suite.issuer, audience=suite.audience)
     api = httpx.AsyncClient(base_url=GATEWAY, transport=transport, timeout=60, trust_env=False)
@@ -88,7 +90,10 @@ def create_provider(
 
 
 class SignInByMail(Provider):
-    """The provider of a deployment. ``mail``: the same server and sender as for notices. ``api``: a client for the API."""
+    """The production OpenID Connect provider, which signs people in with a code sent by e-mail.
+
+    ``mail`` configures the same mail server and sender that notices use. ``api`` is an HTTP client for the Gongyue API.
+    """
 
     def __init__(
         self,
@@ -98,7 +103,7 @@ class SignInByMail(Provider):
         api: httpx.AsyncClient,
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
-        """Raises SystemExit if there is no mail server."""
+        """Raise ``SystemExit`` if no mail server is configured."""
         if not mail.sends_mail:
             raise SystemExit(
                 "Officers are named in GONGYUE_OFFICERS, so people sign in by e-mail. This needs NOTIFICATIONS_SMTP_URL and"
@@ -121,7 +126,7 @@ class SignInByMail(Provider):
         self._template = Environment(loader=loader, autoescape=True).get_template("page.html")
 
     def routes(self) -> list[Route]:
-        """Those of every provider, and the pages for systems and for printed codes."""
+        """Return the standard provider routes, plus the pages for connected systems and 2FA recovery codes."""
         return [
             *super().routes(),
             *self._systems.routes(),
@@ -129,11 +134,15 @@ class SignInByMail(Provider):
         ]
 
     async def admit(self, system: str) -> str:
-        """The system if a unit has appointed it."""
+        """Return the system's client id if a unit has given it a valid mandate, or an empty string otherwise."""
         return await self._systems.admit(system)
 
     async def person_in(self, session: str, late_seconds: int = 0) -> str:
-        """Officers also need the number of their present app, unless it is only about who was here before."""
+        """Return the address of the person signed in with ``session``, or an empty string.
+
+        An officer's session is valid only if it was confirmed with the officer's current authenticator app. That check
+        is skipped with ``late_seconds``, which only serves to recognize a returning browser.
+        """
         person, _, salt = (await super().person_in(session, late_seconds)).partition(" ")
         if late_seconds or not person:
             return person
@@ -143,17 +152,24 @@ class SignInByMail(Provider):
         return "" if lacks_number or self._officers.is_replaced(person) else person
 
     def _holder(self, address: str) -> Holder | None:
-        """The officer with this address, if officers type numbers."""
+        """Return the officer with this address, or None if the address is not an officer's or 2FA is disabled."""
         officer = self._officers.of(address) if self._has_numbers else None
         return Holder(officer.subject.sub, address, officer.departures) if officer else None
 
     async def account_of(self, person: str) -> Account:
-        """Officers have their roles, and stay who they are if their address changes."""
+        """Return the token subject and roles for an e-mail address.
+
+        Only officers have roles. An officer's subject stays the same when the address changes.
+        """
         officer = self._officers.of(person)
         return Account(officer.subject.sub, officer.roles or ()) if officer else Account(person)
 
     async def recognise(self, request: Request, known: str) -> str | Response:
-        """Ask for an address, then for the code that was sent there, and officers for a number."""
+        """Run the sign-in form: ask for an e-mail address, then for the e-mailed code, then (officers only) for a TOTP
+        code.
+
+        Return the person's address once signed in, or else the response for the next step.
+        """
         if request.method == "GET" and known:
             return known
         await asyncio.gather(self._association.refresh(), self._mailbox.refresh())
@@ -171,7 +187,10 @@ class SignInByMail(Provider):
         return await self._send_code(request, attempt, address)
 
     async def _take_code(self, attempt: str, code: str, address: str) -> str | Response:
-        """Officers are asked for a number next, also if they send this form again."""
+        """Verify the e-mailed code and return the person's address, or else the next page to show.
+
+        Officers get the TOTP form next, even if they submit this form again.
+        """
         if self._second_factor.is_asked(attempt):
             return self._ask_number(attempt)
         is_by_paper = len(digits_in(code)) == CODE_DIGITS
@@ -204,7 +223,10 @@ class SignInByMail(Provider):
     async def _take_number(
         self, request: Request, attempt: str, number: str, *, is_new_phone: bool
     ) -> Response:
-        """Sign an officer in, and begin this request again. The session names the app, so that it ends with it."""
+        """Verify an officer's TOTP code, start a session, and redirect to repeat the authorization request.
+
+        The session includes the authenticator app's salt, so replacing the app ends the session.
+        """
         try:
             if holder := self._second_factor.who_changes_phone(attempt, number):
                 await self._tell_of_phone(holder)
@@ -222,7 +244,7 @@ class SignInByMail(Provider):
             return self._ask_number(attempt)
         person, salt = passed
         if (holder := self._holder(person)) and (mark := self._apps.mark_of(holder)):
-            with suppress(Refused, OSError):  # the last way in stays open; the next sign-in tells
+            with suppress(Refused, OSError):  # must not block recovery; the next sign-in retries
                 await self._tell_of_phone(holder)
                 mark.unlink()
         log.info("signed_in", person=person)
@@ -234,10 +256,11 @@ class SignInByMail(Provider):
         await tell(Api(self._api, Visitor(self._signer.token(sub=holder.sub)), "en"), "new_phone")
 
     async def _send_code(self, request: Request, former: str, address: str) -> Response:
-        """Send a code to the address as it was understood, not as it was typed.
+        """E-mail a sign-in code to the normalized address, and return the next page.
 
-        There is no limit for a person who has signed in with this browser before. Above the limit for strangers, the page is the
-        same for everybody, and is sent before anything depends on the address.
+        No rate limit applies to a person who has signed in with this browser before. Once the global limit is exceeded,
+        only known addresses get a code. The page is then the same for every address and is returned before the address
+        is looked up.
         """
         if not is_mail_address(address):
             return self._page("address", 422, message=MESSAGES["address"], address=address)
@@ -266,9 +289,10 @@ class SignInByMail(Provider):
         return response
 
     async def _send_if_known(self, address: str, code: str) -> None:
-        """Send a code to an officer, or to somebody whom the association knows. Tries again while a server is away.
+        """E-mail a sign-in code only if the address belongs to an officer or is otherwise known to the association.
 
-        It tells nobody what the mailbox does: an alarm that began or ended would show that the address is known.
+        Retry while the API or the mail server is unavailable. The result is not reported to the mailbox alarm, because
+        a change in the alarm would reveal that the address is known.
         """
         api = Api(self._api, Visitor(self._signer.token(sub=address)), "en")
         for pause in (*PAUSES, None):
@@ -289,7 +313,7 @@ class SignInByMail(Provider):
 
 
 def _place_of(request: Request) -> str:
-    """The network of the visitor, if the gateway says it."""
+    """Return the client's network for rate limiting, from the gateway's ``X-Real-IP`` header if it is set."""
     named = request.headers.get("x-real-ip", "")
     try:
         return network_of(named)

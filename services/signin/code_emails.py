@@ -1,4 +1,4 @@
-"""The e-mail with a code to sign in."""
+"""The e-mail that delivers a one-time sign-in code."""
 
 import time
 from collections import deque
@@ -15,7 +15,10 @@ from shared.mail_pool import MailPool, PoolBusy
 from shared.settings import SuiteSettings
 
 FAILURES_A_MINUTE = 4
-"""After this many failed connections, further codes fail at once. A provider that has barred us counts every connection."""
+"""Number of failed SMTP connections within a minute after which further sends fail immediately.
+
+A mail provider that has blocked the sender counts every connection attempt.
+"""
 
 SIGNATURE = ("name_zh", "name_en", "office_address", "telephone")
 EMAIL = """\
@@ -33,7 +36,7 @@ for it, ignore this e-mail.
 
 
 class MailSettings(Protocol):
-    """What sign-in needs of the settings of notifications, which it must not import."""
+    """The mail settings that sign-in needs from the notifications service, which it must not import."""
 
     def mail_pool(self, suite: SuiteSettings) -> MailPool: ...
 
@@ -45,7 +48,7 @@ class MailSettings(Protocol):
 
 
 class CodeEmails:
-    """Sends codes through the mail server that also takes the notices."""
+    """Sends sign-in codes through the same mail server as notices."""
 
     def __init__(self, suite: SuiteSettings, mail: MailSettings) -> None:
         self._url = suite.public_url.rstrip("/")
@@ -54,7 +57,10 @@ class CodeEmails:
         self._failures: deque[tuple[float, Exception]] = deque(maxlen=FAILURES_A_MINUTE)
 
     async def send(self, address: str, code: str, association: Mapping[str, Any]) -> None:
-        """Send ``code`` to ``address``. ``association``: as the API shows it. Raises SMTPException and OSError."""
+        """E-mail the sign-in ``code`` to ``address``. Raise ``SMTPException`` or ``OSError`` on failure.
+
+        ``association`` holds the association's details as the API returns them, for the signature.
+        """
         known = Association(**{name: association.get(name) for name in SIGNATURE})
         email = self._written(address, code, Sender(self._sender, known))
         if (
@@ -66,7 +72,7 @@ class CodeEmails:
             await self._pool.send(parseaddr(self._sender)[1], address, email, is_urgent=True)
         except PoolBusy:
             raise
-        except Exception as error:  # only recorded, then raised again
+        except Exception as error:  # recorded and re-raised
             if is_before_recipient(error):
                 self._failures.append((time.monotonic(), error))
             raise

@@ -1,6 +1,6 @@
-"""One-time codes that prove an e-mail address.
+"""One-time sign-in codes that prove control of an e-mail address.
 
-They are in the memory of one process: after a restart, people ask for new ones.
+The codes are held in the memory of one process, so after a restart people must request new ones.
 """
 
 import secrets
@@ -14,42 +14,57 @@ from shared.kernel.errors import TooOften
 from shared.kernel.text import normal_form
 
 DIGITS = 8
-"""With the limits below, somebody who guesses all year finds a code with a chance of 1 in 95."""
+"""Number of digits in a sign-in code.
+
+With the rate limits below, an attacker who guesses for a whole year has a 1 in 95 chance of success.
+"""
 
 LIFE_SECONDS = 10 * 60
 TRIES = 5
 HOUR = 3600
 MAILS_TO_ONE_ADDRESS = 24
 MAILS_FROM_ONE_PLACE = 12
-"""How many of those somebody can ask for at one place. So a stranger cannot use up what another person needs to sign in."""
+"""Maximum number of sign-in e-mails per hour to one address that can be requested from one network.
+
+It is below the limit per address, so that a third party cannot use up another person's quota.
+"""
 
 MAILS = 600
-"""E-mails in an hour whose code nobody types. Without a limit, strangers could use the association's name to send e-mail to others."""
+"""Maximum total number of sign-in e-mails per hour whose code is never entered.
+
+Without this limit, anyone could send unsolicited e-mail in the association's name.
+"""
 
 ANYBODY = ""
-"""The name under which the e-mail to all addresses is counted."""
+"""The rate limit key under which e-mails to all addresses are counted."""
 
 
 class TooManyCodes(Exception):
-    """The limit of e-mails to an address is reached."""
+    """Raised when the rate limit for sign-in e-mails to an address is exceeded."""
 
 
 class WrongCode(Exception):
-    """The code is wrong, and can be typed again."""
+    """Raised when a sign-in code is wrong but the user may try again."""
 
 
 class CodeOver(Exception):
-    """There is no code to type: it was used, is too old, was wrong too often, or belongs to another browser."""
+    """Raised when a sign-in attempt has no valid code.
+
+    The code was already used, has expired, was entered wrongly too often, or belongs to another browser.
+    """
 
 
 def digits_in(typed: str) -> str:
-    """The digits, also of a Chinese keyboard, without spaces and hyphens."""
+    """Return only the digits of user input, converting the full-width digits of Chinese keyboards."""
     return "".join(filter(str.isdecimal, normal_form("NFKC", typed)))
 
 
 @dataclass
 class _Attempt:
-    """``counted``: the limits against which its e-mails count until somebody types the code."""
+    """A pending sign-in attempt.
+
+    ``counted`` lists the rate limits charged for its e-mails. They are refunded when the correct code is entered.
+    """
 
     address: str
     code: str
@@ -59,7 +74,7 @@ class _Attempt:
 
 
 class Codes:
-    """The codes that are valid now. ``clock`` returns seconds."""
+    """An in-memory store of the valid sign-in codes, with rate limits. ``clock`` returns the time in seconds."""
 
     def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
         self._clock = clock
@@ -67,10 +82,11 @@ class Codes:
         self._limits = Limits(clock)
 
     def issue(self, address: str, former: str = "") -> tuple[str, str]:
-        """The id of an attempt, which only the browser gets, and the code for the e-mail.
+        """Start a sign-in attempt and return its id, for the browser only, and its code, for the e-mail.
 
-        ``former``: the last id of this browser. If its code is still valid for ``address``, it is the same one again. So
-        whoever asks several times, because e-mail is slow, can type the code that arrives first.
+        ``former`` is the browser's previous attempt id. If that attempt is still valid for ``address``, it is extended
+        and its code is reused. A user who requests several e-mails because delivery is slow can then enter whichever
+        arrives first.
         """
         now = self._clock()
         for old in list(takewhile(lambda one: self._attempts[one].ends_at <= now, self._attempts)):
@@ -79,15 +95,17 @@ class Codes:
         if attempt is None or attempt.address != address:
             code = f"{secrets.randbelow(10**DIGITS):0{DIGITS}}"
             former, attempt = secrets.token_urlsafe(24), _Attempt(address, code, now)
-        self._attempts.pop(former, None)  # the dictionary is in the order of the ends
+        self._attempts.pop(former, None)  # reinsert, so that the dict stays ordered by expiry
         attempt.ends_at = now + LIFE_SECONDS
         self._attempts[former] = attempt
         return former, attempt.code
 
     def count(self, id: str, place: str = "") -> bool:
-        """Count an e-mail with the code of this attempt. False if too many were sent for it to go to a stranger.
+        """Charge one sign-in e-mail for this attempt against the rate limits.
 
-        ``place``: the network of the browser. Raises TooManyCodes if too many were sent to its address, whoever that is.
+        Return False if the global limit is exceeded, in which case only known addresses may get the e-mail. Raise
+        ``TooManyCodes`` if the limit for the address is exceeded, whether it is known or not. ``network`` is the
+        browser's IP network.
         """
         attempt = self._attempts[id]
         try:
@@ -102,13 +120,17 @@ class Codes:
         return True
 
     def address_of(self, id: str) -> str:
-        """The address that an attempt is to prove. Raises CodeOver."""
+        """Return the e-mail address that a sign-in attempt is for. Raise ``CodeExpired`` if the attempt is not
+        valid.
+        """
         return self._valid(id).address
 
     def redeem(self, id: str, typed: str, is_printed: Callable[[str], bool] | None = None) -> str:
-        """The address that the code proves. A code is valid once. Raises WrongCode and CodeOver.
+        """Verify and consume a sign-in code, and return the verified address. Raise ``WrongCode`` or ``CodeExpired`` on
+        failure.
 
-        ``is_printed``: decides instead of the code that was sent. Such guesses count like others.
+        If ``is_printed`` is given, it checks the input as a recovery code, in place of the comparison with the e-mailed
+        code. Such guesses count against the same limit of tries.
         """
         attempt = self._valid(id)
         is_sent = secrets.compare_digest(digits_in(typed).encode(), attempt.code.encode())

@@ -1,7 +1,7 @@
-"""The page on which officers print their codes, and give one to a colleague who has lost the phone.
+"""The page where officers print 2FA recovery codes, or issue a reset code to a colleague who has lost their phone.
 
-Both need a number from the app, so that a stolen session is not enough. No code is made before membership has agreed to tell all
-officers.
+Both actions require a TOTP code, so a stolen session is not enough. No code is generated until the membership service
+has accepted the request to notify all officers.
 """
 
 from collections.abc import Mapping
@@ -26,7 +26,7 @@ from shared.kernel.codes import in_groups
 from shared.kernel.text import Text
 
 Officer = Mapping[str, Any]
-"""As the API shows one."""
+"""An officer as the API returns it."""
 
 WRONG = Text(
     "数字不正确或已使用。请等应用显示新的数字后再输入。",
@@ -43,7 +43,10 @@ NO_COLLEAGUE = Text("请选择一位在任的同事。", "Choose a colleague who
 
 
 async def tell(api: Api, what: str, colleague: Officer | None = None) -> None:
-    """Let all officers hear what the caller does. Raises Refused."""
+    """Report the caller's 2FA action to the membership service, which notifies all officers.
+
+    Raise ``Refused`` if the API call fails.
+    """
     await api.send(
         "POST",
         "officers/self/codes",
@@ -52,12 +55,16 @@ async def tell(api: Api, what: str, colleague: Officer | None = None) -> None:
 
 
 def holder_of(officer: Officer) -> Holder:
-    """Whose app it is."""
+    """Convert an officer from the API to the ``Holder`` that identifies the officer's authenticator app."""
     return Holder(officer["sub"], officer["account"], officer["departures"])
 
 
 class CodesPage:
-    """``http`` reaches the API. ``url``: of the installation. ``apps``: those of the officers, who may have none."""
+    """The web page for an officer's 2FA recovery codes and for reset codes for colleagues.
+
+    ``http`` is a client for the API, and ``url`` is the installation's public URL. ``apps`` stores the officers'
+    authenticator apps; an officer may have none.
+    """
 
     def __init__(
         self, provider: Provider, apps: Apps, http: httpx.AsyncClient, url: str, frame: Frame
@@ -69,7 +76,10 @@ class CodesPage:
         self._frame = frame
 
     def routes(self, *, has_numbers: bool) -> list[Route]:
-        """The page in both languages. Without ``has_numbers``, it only says that there are no codes."""
+        """Return the page's routes for both languages.
+
+        If ``has_numbers`` is false, 2FA is disabled and the page only says that there are no codes.
+        """
         return [
             Route(
                 f"{PREFIX}/{known}/codes",
@@ -137,7 +147,10 @@ class CodesPage:
             raise _refused(api, 429, BLOCKED) from None
 
     def _app_of(self, api: Api, officer: Officer) -> App:
-        """Read it after each call of the API, because other requests change it meanwhile."""
+        """Load the officer's current authenticator app, or raise ``Refused`` if there is none.
+
+        Call this again after each API call, because concurrent requests may have changed the app.
+        """
         app = self._apps.find(holder_of(officer))
         if app is None:
             raise _refused(api, 409, NO_APP)

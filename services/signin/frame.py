@@ -1,4 +1,4 @@
-"""Draws the provider's pages for people who are signed in, so that they look like all others."""
+"""Rendering of the sign-in provider's pages for signed-in users, in the same layout as the portal."""
 
 from collections.abc import Callable
 from pathlib import Path
@@ -20,7 +20,7 @@ HEADERS = {"Content-Security-Policy": POLICY, "Cache-Control": "no-store"}
 
 
 class Frame:
-    """The header, the menus and the footer. ``zone``: that of the organ."""
+    """The portal's page layout: header, menus and footer. ``zone`` is the association's time zone."""
 
     def __init__(self, association: KnownAssociation, zone: ZoneInfo) -> None:
         self._association = association
@@ -31,7 +31,10 @@ class Frame:
         )
 
     async def around(self, api: Api, path: str) -> Callable[..., Response]:
-        """What draws a template with a status for the visitor of ``api``. ``path``: of the page, after the language."""
+        """Return a function that renders a template in the portal layout, as a response for the user of ``api``.
+
+        ``path`` is the page's path after the language prefix.
+        """
         await self._association.refresh()
         words = Words(api.language, self._zone)
 

@@ -1,4 +1,7 @@
-"""Whether the association's mailbox refuses. Sign-in and notifications both send e-mail, and each learns it from the other."""
+"""Tracks whether the association's mail server is rejecting outgoing e-mail.
+
+Sign-in and the notifications service both send e-mail, so they share this status through the API.
+"""
 
 import asyncio
 import time
@@ -13,14 +16,18 @@ from shared.kernel.actor import Role
 from shared.kernel.mailbox import MailboxFault
 
 CACHE_SECONDS = 3
-"""Longer than the gateway keeps a public answer."""
+"""How long the mailbox status is cached. This is longer than the gateway caches a public response."""
 
 SIGN_IN = "sign-in"
-"""The ``sub`` of the reports. It is no address, so it is nobody's."""
+"""The ``sub`` claim of the token for mailbox reports. It is not an e-mail address, so it cannot belong to a person."""
 
 
 class KnownMailbox:
-    """``is_refusing``: the same for every visitor. While the API is away, it follows the codes that were sent."""
+    """The cached status of the association's outgoing mailbox.
+
+    ``is_refusing`` is the same for every visitor. While the API is unavailable, it reflects the results of sending
+    sign-in codes.
+    """
 
     def __init__(self, signer: Signer, http: httpx.AsyncClient) -> None:
         self._signer = signer
@@ -29,18 +36,18 @@ class KnownMailbox:
         self.is_refusing = False
 
     async def refresh(self) -> None:
-        """Ask notifications, unless the answer is fresh."""
+        """Fetch the mailbox status from the notifications service, unless the cached value is still fresh."""
         if time.monotonic() < self._old_at:
             return
         self._old_at = old_at = time.monotonic() + CACHE_SECONDS
         with suppress(Refused, TimeoutError):
             async with asyncio.timeout(WAIT_SECONDS):
                 found = await Api(self._http, Visitor(), "en").get("mailbox")
-            if self._old_at == old_at:  # otherwise a code has shown more meanwhile
+            if self._old_at == old_at:  # otherwise a send attempt has set a newer status meanwhile
                 self.is_refusing = found["is_refusing"]
 
     async def note(self, fault: MailboxFault | None) -> None:
-        """Tell what the mailbox did with a code. None: it took it."""
+        """Report the result of sending a sign-in code to the notifications service. ``fault`` is None on success."""
         if fault is None and not self.is_refusing:
             return
         self.is_refusing, self._old_at = fault is not None, time.monotonic() + CACHE_SECONDS

@@ -1,6 +1,6 @@
-"""The numbers of an authenticator app (TOTP, RFC 6238), and the codes that stand in for them.
+"""Verification of authenticator app codes (TOTP, RFC 6238) and of the recovery and reset codes that replace them.
 
-Officers type one, because others could read their e-mail.
+Officers need this second factor because other people might be able to read their e-mail.
 """
 
 from dataclasses import dataclass, replace
@@ -11,27 +11,34 @@ from pyotp.exceptions import OTPVerificationError
 
 DAY = 24 * 3600
 WRONG_IN_A_DAY = 10
-"""Somebody who reads an officer's e-mail and guesses for a year succeeds with a chance of 1 in 90."""
+"""Maximum number of wrong TOTP codes within a day.
+
+An attacker who can read an officer's e-mail and guesses for a year has a 1 in 90 chance of success.
+"""
 
 EARLY_OR_LATE = 1
-"""How many time steps of 30 seconds the clock of a phone can differ."""
+"""Allowed clock drift of an authenticator app, in time steps of 30 seconds."""
 
 
 class WrongNumber(Exception):
-    """The number is wrong or was used before. Another one can be typed."""
+    """Raised when a TOTP or recovery code is wrong or was already used. The user may try again."""
 
 
 class TooManyNumbers(Exception):
-    """Too many wrong numbers were typed within a day. Even the right one is refused."""
+    """Raised when too many wrong TOTP codes were entered within a day. Even a correct code is then rejected."""
 
 
 @dataclass(frozen=True, slots=True)
 class App:
-    """An officer's authenticator app.
+    """The stored state of an officer's authenticator app (TOTP).
 
-    Its secret comes from ``key``, the issuer's, and the random ``salt``. ``step``: the time step of the last number that was used. ``wrong``: when wrong
-    numbers were typed within the last day, in Unix seconds. ``printed``, ``given``: the digests of the officer's printed codes, and
-    of the code of a colleague. They end with the app. ``account``, ``departures``: see ``Holder``, at the last use.
+    - ``key``, ``salt``: the id of the signing key, and a random salt. The TOTP secret is derived from that key and the
+      salt.
+    - ``step``: the time step of the last TOTP code used.
+    - ``wrong``: the Unix times of the wrong codes entered within the last day.
+    - ``printed``, ``given``: the hashes of the officer's recovery codes and of a reset code from a colleague. They are
+      valid only for this app.
+    - ``account``, ``departures``: the values of ``Holder`` when the app was last used.
     """
 
     key: str
@@ -45,7 +52,10 @@ class App:
     departures: int = 0
 
     def after_number(self, number: str, secret: str, now: float) -> Self:
-        """The app after ``number`` was used. Raises WrongNumber and TooManyNumbers."""
+        """Verify the TOTP code ``number`` and return a copy of the app with the code marked as used.
+
+        Raise ``WrongTotpCode`` or ``TooManyTotpFailures`` if the code is rejected.
+        """
         self.check_not_blocked(now)
         try:
             step = TOTP(secret).verify_and_get_timecode(
@@ -58,26 +68,29 @@ class App:
         return replace(self, step=step)
 
     def check_not_blocked(self, now: float) -> None:
-        """Raises TooManyNumbers."""
+        """Raise ``TooManyTotpFailures`` if too many wrong codes were entered within the last day."""
         if len(self._wrong_lately(now)) >= WRONG_IN_A_DAY:
             raise TooManyNumbers
 
     def after_printed(self, digest: str) -> Self:
-        """The app after a printed code was used. Raises WrongNumber."""
+        """Return a copy of the app with a recovery code used up. Raise ``WrongTotpCode`` if ``digest`` matches none."""
         if digest not in self.printed:
             raise WrongNumber
         return replace(self, printed=tuple(one for one in self.printed if one != digest))
 
     def with_given(self, digest: str, now: float) -> Self:
-        """The app with the code of a colleague, in place of an earlier one. It also helps who has typed too many wrong numbers."""
+        """Return a copy of the app with a colleague's reset code, which replaces any earlier one.
+
+        This also clears the failed attempts, so it unblocks an officer who has entered too many wrong codes.
+        """
         return replace(self, given=digest, given_at=now, wrong=())
 
     def is_given(self, digest: str, now: float) -> bool:
-        """Whether this is the code that a colleague has given within the last day."""
+        """Check whether ``digest`` matches the reset code that a colleague issued within the last day."""
         return digest == self.given and now < self.given_at + DAY
 
     def after_wrong_number(self, now: float) -> Self:
-        """The app after a wrong number was typed."""
+        """Return a copy of the app with a failed attempt recorded."""
         return replace(self, wrong=(*self._wrong_lately(now), now))
 
     def _wrong_lately(self, now: float) -> tuple[float, ...]:

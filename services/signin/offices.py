@@ -1,4 +1,8 @@
-"""Who is an officer, for the tokens. The membership service says it, and ``GONGYUE_OFFICERS`` what it has not entered yet."""
+"""Lookup of officers and their roles, for issuing tokens.
+
+The data comes from the membership service. ``GONGYUE_OFFICERS`` supplies the changes that the service has not recorded
+yet.
+"""
 
 import asyncio
 import json
@@ -15,13 +19,18 @@ from shared.kernel.actor import Role, Subject
 from shared.kernel.officer import Named, Officer
 
 ANSWERS = "offices.json"
-"""Beside the issuer's key: the last answer about each officer, for the time when membership is down."""
+"""Name of the file, next to the signing key, that caches officer lookups for use while the membership service is
+down.
+"""
 
 ASK_SECONDS = 5
 
 
 class Offices:
-    """The addresses of officers and of people from outside, as of the last ``look_up`` of each. ``named``: those of the setting."""
+    """A cache of officers and external reviewers by e-mail address, as of the last ``look_up`` of each address.
+
+    ``named`` holds the officers listed in ``GONGYUE_OFFICERS``.
+    """
 
     def __init__(self, named: Named, signer: Signer, http: httpx.AsyncClient) -> None:
         self._named = named
@@ -34,7 +43,10 @@ class Offices:
                 self._answers = json.loads(self._file.read_bytes())
 
     async def look_up(self, address: str) -> None:
-        """Ask membership about the person with this address. While it is down, what is known stays."""
+        """Refresh the cached officer for this address from the membership service.
+
+        If the service is unavailable, the cached data is left unchanged.
+        """
         api = Api(self._http, Visitor(self._signer.token(sub=address)), "en")
         try:
             async with asyncio.timeout(ASK_SECONDS):
@@ -52,12 +64,15 @@ class Offices:
             self._save()
 
     def of(self, address: str) -> Officer | None:
-        """The officer who signs in with this address. None for all others."""
+        """Return the officer who signs in with this address, or None if there is none."""
         officer = self._in_office(address)
         return officer if officer and officer.account == address else None
 
     def is_replaced(self, address: str) -> bool:
-        """Whether an officer has changed from this address to another. It can have a new owner, who must not be that officer."""
+        """Check whether this is an officer's previous e-mail address.
+
+        The address may have a new owner, who must not be able to sign in as that officer.
+        """
         officer = self._in_office(address)
         return officer is not None and officer.account != address and address in officer.accounts
 
@@ -78,6 +93,6 @@ class Offices:
     def _save(self) -> None:
         if self._file:
             draft = self._file.with_suffix(".draft")
-            with suppress(OSError):  # a full disk must keep nobody from signing in
+            with suppress(OSError):  # a full disk must not block sign-in
                 draft.write_text(json.dumps(self._answers))
                 draft.replace(self._file)

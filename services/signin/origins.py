@@ -1,4 +1,4 @@
-"""Which other sites can sign people in."""
+"""The allowlist of origins and redirect URIs that may use the sign-in provider."""
 
 import re
 from dataclasses import dataclass
@@ -19,14 +19,14 @@ _URI = re.compile(r"(https?://[^/?#@]+)(?:[/?][^#]*)?")
 
 @dataclass(frozen=True, slots=True)
 class Redirects:
-    """The addresses to which a browser can be sent after signing in and after signing out."""
+    """The URIs to which a browser may be redirected after sign-in and after sign-out."""
 
     signed_in: frozenset[str]
     signed_out: frozenset[str]
 
     @classmethod
     def of(cls, suite: SuiteSettings) -> Self:
-        """Those of the installation's own pages, of the sign-in origins, and the further redirect URIs."""
+        """Build the allowlist from the installation's own URL, the sign-in origins and the additional redirect URIs."""
         url = suite.public_url.rstrip("/")
         origins = {url, *(one for one in _sign_in_origins(suite) if _can_sign_in(one, url))}
         signed_in = {origin + BACK for origin in origins}
@@ -45,14 +45,21 @@ class Redirects:
 
 
 def _can_sign_in(origin: str, url: str) -> bool:
-    """Anybody on the network can answer for a page without https, and would get the tokens of its visitors."""
+    """Check whether ``origin`` is secure enough to receive tokens from the installation at ``url``.
+
+    If the installation uses HTTPS, plain HTTP is allowed only on localhost. Anyone on the network could impersonate an
+    HTTP site and obtain its visitors' tokens.
+    """
     if origin.startswith("http://") and url.startswith("https://"):
         return bool(re.fullmatch(r"http://(localhost|127\.0\.0\.1|\[::1\])(:\d+)?", origin))
     return "://" in origin
 
 
 def _sign_in_origins(suite: SuiteSettings) -> list[str]:
-    """The origins in ``GONGYUE_SIGN_IN_ORIGINS``. If it is not set, the allowed origins, which is deprecated."""
+    """Return the origins in ``GONGYUE_SIGN_IN_ORIGINS``.
+
+    If it is not set, fall back to ``GONGYUE_ALLOWED_ORIGINS``. This fallback is deprecated.
+    """
     setting = suite.sign_in_origins.strip()
     if setting.lower() == "none":
         return []

@@ -1,6 +1,6 @@
-"""OpenID Connect for the pages of this installation and those of allowed origins: authorization code flow with PKCE (RFC 7636).
+"""The OpenID Connect endpoints: authorization code flow with PKCE (RFC 7636) for the portal and allowed origins.
 
-Systems get tokens with a credential of their own (RFC 6749, section 4.4). It needs no database.
+Systems get tokens with the client credentials grant (RFC 6749, section 4.4). The provider needs no database.
 """
 
 import asyncio
@@ -29,14 +29,17 @@ from shared.kernel.headers import credentials_in
 PREFIX = "/issuer"
 SESSION = "gongyue_session"
 DEVICE_SECONDS = 365 * 24 * 3600
-"""How long a browser remembers who was signed in last."""
+"""Lifetime of the provider's cookies, and so how long a browser is recognized after its last sign-in."""
 
 CODE_SECONDS = 60
 LAST_SECONDS = 60
-"""So long before its end, a session gives other pages no token. Their libraries would renew it every second."""
+"""Minimum remaining session lifetime for issuing a token to another site.
+
+With shorter-lived tokens, client libraries would renew them every second.
+"""
 
 SYSTEM = "system-"
-"""The names of systems begin with this."""
+"""Prefix of the client ids of connected systems."""
 
 GRANT_TYPES = ("authorization_code", "refresh_token", "client_credentials")
 UNKNOWN_PAGE = (
@@ -48,16 +51,19 @@ UNKNOWN_PAGE = (
     "本站使用 https 时，该页面也须使用 https（localhost 除外）。"
 )
 ANEW = ("prompt", "max_age")
-"""The parameters with which a page has a person sign in again."""
+"""The authorization request parameters with which a client can force the user to sign in again."""
 
 _READABLE = {"Access-Control-Allow-Origin": "*"}
-"""For answers that depend on no cookie. Only an allowed origin gets a code."""
+"""CORS headers for responses that do not depend on a cookie.
+
+Any origin may read them, because only an allowed origin can obtain an authorization code.
+"""
 
 _NO_STORE = _READABLE | {"Cache-Control": "no-store"}
 
 
 class Account(NamedTuple):
-    """Whom a token names."""
+    """The subject and roles to put in an access token."""
 
     sub: str
     roles: Collection[Role] = ()
@@ -71,7 +77,7 @@ class _Grant(NamedTuple):
 
 
 class Provider(ABC):
-    """The provider of the installation at ``url``. Subclasses find out who signs in."""
+    """Base class for the OpenID Connect provider of the installation at ``url``. Subclasses authenticate the user."""
 
     def __init__(self, signer: Signer, url: str, redirects: Redirects) -> None:
         self._signer = signer
@@ -82,25 +88,28 @@ class Provider(ABC):
 
     @abstractmethod
     async def recognise(self, request: Request, known: str) -> str | Response:
-        """Who signs in, or the page that asks. ``known``: who is signed in already, or an empty text."""
+        """Authenticate the user and return their name, or return the next page of the sign-in form.
+
+        ``known`` is the name of the user who is already signed in, or an empty string.
+        """
 
     @abstractmethod
     async def account_of(self, person: str) -> Account:
-        """Who a person is for the API."""
+        """Return the subject and roles for a signed-in person's access tokens."""
 
     @abstractmethod
     async def admit(self, system: str) -> str:
-        """The system with a valid credential, or an empty text if it can do nothing."""
+        """Return the client id of an authenticated system if it may get a token, or an empty string otherwise."""
 
     async def token_of(self, who: str) -> str:
-        """An access token for a person or a system."""
+        """Issue an access token for a person or a system."""
         if _is_system(who):
             return self._signer.token(sub=who, client=who)
         sub, roles = await self.account_of(who)
         return self._signer.token(sub=sub, roles=roles)
 
     def routes(self) -> list[Route]:
-        """Discovery, the key set, sign-in, token, UserInfo and sign-out."""
+        """Return the routes for discovery, JWKS, authorization, tokens, UserInfo and sign-out."""
         return [
             Route(f"{PREFIX}/.well-known/openid-configuration", self.discovery),
             Route(f"{PREFIX}/jwks.json", self.jwks),
@@ -111,9 +120,10 @@ class Provider(ABC):
         ]
 
     async def discovery(self, _: Request) -> Response:
-        """The endpoints (OpenID Connect Discovery 1.0).
+        """Serve the provider's metadata (OpenID Connect Discovery 1.0).
 
-        Access tokens have an issuer of their own: the register keeps it with each person, so it must outlast a change of address.
+        Access tokens have a separate issuer identifier. The member register stores it with each person, so it must stay
+        the same when the installation's URL changes.
         """
         base = f"{self._url}{PREFIX}"
         described = {
@@ -140,12 +150,14 @@ class Provider(ABC):
         return JSONResponse(described, headers=_READABLE)
 
     async def jwks(self, _: Request) -> Response:
-        """The public keys. The first request creates the RSA key, which takes a moment."""
+        """Serve the public keys as a JWKS. The first request generates the RSA key, which takes a moment."""
         keys = await asyncio.to_thread(self._signer.id_token_keys)
         return JSONResponse(keys, headers=_READABLE)
 
     async def authorize(self, request: Request) -> Response:
-        """Return to the page with a code for the person who signs in."""
+        """Handle an authorization request: authenticate the user, then redirect to the client with an authorization
+        code.
+        """
         asked, session = request.query_params, request.cookies.get(SESSION, "")
         page = asked.get("redirect_uri", "")
         if page not in self._redirects.signed_in:
@@ -161,7 +173,7 @@ class Provider(ABC):
             return person
         if not person:
             return _back(page, asked, error="login_required")
-        # Read now: who becomes an officer while the code waits has not typed a number.
+        # Read the roles now: a person who becomes an officer before the code is redeemed has not passed 2FA.
         account = await self.account_of(person)
         now, code = time.time(), secrets.token_urlsafe(24)
         response = _back(page, asked, code=code)
@@ -172,7 +184,9 @@ class Provider(ABC):
         return response
 
     async def token(self, request: Request) -> Response:
-        """Tokens for a code and its verifier, for a refresh token, or for the credential of a system."""
+        """Issue tokens for an authorization code with its PKCE verifier, a refresh token, or a system's client
+        credentials.
+        """
         async with request.form() as form:
             kind = form.get("grant_type")
             if kind == "client_credentials":
@@ -181,12 +195,14 @@ class Provider(ABC):
                 given = await self._for_refresh_token(str(form.get("refresh_token")))
             elif kind and kind not in GRANT_TYPES and "code" not in form:
                 return JSONResponse({"error": "unsupported_grant_type"}, 400, _NO_STORE)
-            else:  # releases took a code with any grant type
+            else:  # released versions accept a code with any grant type
                 given = await self._for_code(form)
         return _tokens(given) if given else JSONResponse({"error": "invalid_grant"}, 400, _NO_STORE)
 
     async def userinfo(self, request: Request) -> Response:
-        """The ``sub`` of an access token (OpenID Connect Core 1.0, section 5.3). ``GET /v1/me`` says more."""
+        """Return the ``sub`` of an access token (OpenID Connect Core 1.0, section 5.3). ``GET /v1/me`` has more
+        details.
+        """
         if request.method == "OPTIONS":
             return Response(
                 None, 204, _READABLE | {"Access-Control-Allow-Headers": "Authorization"}
@@ -198,9 +214,12 @@ class Provider(ABC):
         return Response(None, 401, _NO_STORE | {"WWW-Authenticate": challenge})
 
     async def sign_out(self, request: Request) -> Response:
-        """End the session for all pages (OpenID Connect RP-Initiated Logout 1.0). An unknown page is not returned to."""
+        """End the session for all clients (OpenID Connect RP-Initiated Logout 1.0).
+
+        A ``post_logout_redirect_uri`` that is not on the allowlist is ignored.
+        """
         asked = request.query_params
-        if request.method == "POST":  # from another site, only a GET brings the cookie
+        if request.method == "POST":  # a cross-site request carries the cookie only with GET
             async with request.form() as form:
                 given = {**asked, **form}
             kept: dict[str, object] = {
@@ -218,23 +237,32 @@ class Provider(ABC):
         return response
 
     async def signed_in(self, request: Request, late_seconds: int = 0) -> str:
-        """Who is signed in at this provider, or was so ``late_seconds`` ago and has not signed out. Else an empty text."""
+        """Return the name of the person signed in with the request's session cookie, or an empty string.
+
+        A session that expired up to ``late_seconds`` ago also counts, unless the person has signed out.
+        """
         return await self.person_in(request.cookies.get(SESSION, ""), late_seconds)
 
     async def person_in(self, session: str, late_seconds: int = 0) -> str:
-        """The same for a session that is not in a cookie."""
+        """Return the name of the person signed in with the ``session`` token, or an empty string.
+
+        A session that expired up to ``late_seconds`` ago also counts, unless the person has signed out.
+        """
         name = self._sessions.name_in(session, late_seconds)
-        return "" if _is_system(name) else name  # a credential is no session
+        return "" if _is_system(name) else name  # a client secret is not a session
 
     def begin_session(self, request: Request, response: Response, name: str) -> str:
-        """Give the browser a new session. The one before ends, since nobody could sign out of it any more."""
+        """Start a session for ``name``, set its cookie and return its token.
+
+        The browser's previous session is revoked, because the user could not sign out of it afterwards.
+        """
         self._sessions.end(request.cookies.get(SESSION, ""))
         session = self._signer.proof(name, SESSION_SECONDS)
         self.remember(response, SESSION, session)
         return session
 
     def remember(self, response: Response, name: str, value: str) -> None:
-        """Set a cookie that only this provider gets."""
+        """Set an HttpOnly cookie that is restricted to the provider's path."""
         is_secure = self._url.startswith("https:")
         response.set_cookie(
             name,
@@ -259,7 +287,7 @@ class Provider(ABC):
         challenge = base64.urlsafe_b64encode(digest).decode().rstrip("=")
         if challenge != asked["code_challenge"] or form.get("redirect_uri", page) != page:
             return None
-        if page == self._url + BACK:  # the own pages renew with the cookie
+        if page == self._url + BACK:  # the portal renews its tokens with the cookie
             sub, roles = grant.account
             return {"access_token": self._signer.token(sub=sub, roles=roles), "scope": "openid"}
         renewal = Renewal(grant.session, asked.get("client_id", PAGES))
@@ -275,7 +303,12 @@ class Provider(ABC):
     async def _for_page(
         self, renewal: Renewal, refresh_token: str, **claims: str
     ) -> Mapping[str, object] | None:
-        """The session is checked and the roles are read each time, so a token neither outlasts nor outranks the sign-in."""
+        """Build the token response for a client on another origin, or return None if the session is invalid or about to
+        expire.
+
+        The session and the roles are checked on every call, so a token never outlives the session or has more roles
+        than the user.
+        """
         person, ends_at = await self.person_in(renewal.session), end_of(renewal.session)
         if not person:
             return None
@@ -306,12 +339,15 @@ class Provider(ABC):
         if await self.admit(system):
             scope = {"scope": Scope.CIRCULARS} if asked_scope else {}
             return _tokens({"access_token": await self.token_of(system), **scope})
-        # Some clients send their password only if they are asked for it (RFC 9110, section 15.5.2).
+        # Some clients send their password only after a challenge (RFC 9110, section 15.5.2).
         asking = {"WWW-Authenticate": 'Basic realm="gongyue"'}
         return JSONResponse({"error": "invalid_client"}, 401, _NO_STORE | asking)
 
     def _system(self, request: Request, form: FormData) -> str:
-        """The system whose name and secret are in the form, or in the header as RFC 6749, section 2.3.1, says."""
+        """Authenticate a system's client credentials and return its client id, or an empty string if they are invalid.
+
+        The credentials come from the form or from the ``Authorization`` header (RFC 6749, section 2.3.1).
+        """
         name, secret = str(form.get("client_id", "")), str(form.get("client_secret", ""))
         given = credentials_in(request.headers.get("authorization"), "Basic")
         if given is not None:
@@ -322,7 +358,7 @@ class Provider(ABC):
 
 
 def _is_system(name: str) -> bool:
-    """The address of a person can begin in the same way."""
+    """Check whether ``name`` is a system's client id. A person's e-mail address may have the same prefix."""
     return name.startswith(SYSTEM) and "@" not in name
 
 
@@ -339,7 +375,7 @@ def _back(page: str, asked: QueryParams, **result: str) -> Response:
 
 
 def _wants_anew(asked: QueryParams, session: str) -> bool:
-    """Whether the page does not accept this session (OpenID Connect Core 1.0, section 3.1.2.1)."""
+    """Check whether ``prompt`` or ``max_age`` requires a new sign-in (OpenID Connect Core 1.0, section 3.1.2.1)."""
     age = time.time() - (end_of(session) - SESSION_SECONDS)
     with suppress(KeyError, ValueError):
         if age > int(asked["max_age"]):

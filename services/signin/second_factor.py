@@ -1,4 +1,4 @@
-"""Keeps which officers have still to type a number, and who is setting up an app."""
+"""In-memory state of the 2FA step of sign-in: officers who must enter a TOTP code or are setting up an app."""
 
 from dataclasses import dataclass
 from typing import NamedTuple
@@ -14,14 +14,16 @@ from shared.logs import get_logger
 log = get_logger(__name__)
 
 LIFE_SECONDS = 30 * 60
-"""Time enough to install an app."""
+"""Lifetime of a 2FA attempt, long enough to install an authenticator app."""
 
 TRIES = 5
-"""After so many wrong numbers, the officer needs a new code by e-mail."""
+"""Number of wrong TOTP codes after which the officer must request a new sign-in code by e-mail."""
 
 
 class Setup(NamedTuple):
-    """What an app must know: the secret as text, the link that opens an app on this device, and its QR code as SVG."""
+    """The data for setting up an authenticator app: the secret as text, an ``otpauth://`` link, and its QR code as
+    SVG.
+    """
 
     secret: str
     link: str
@@ -30,9 +32,13 @@ class Setup(NamedTuple):
 
 @dataclass
 class _Attempt:
-    """``app``: the one to set up. Each attempt has another secret, so that one which somebody else has seen is worth nothing.
+    """A pending 2FA attempt.
 
-    ``relies_on``: the salt of the app whose printed code has proved the address, or that is being replaced. The attempt ends with it.
+    ``app`` is the new authenticator app, in case one is set up. Each attempt has its own secret, so a secret that
+    another person has seen is useless.
+
+    ``relies_on`` is the salt of the app whose recovery code was used in place of the e-mailed code, or of the app being
+    replaced. The attempt becomes invalid when that app does.
     """
 
     holder: Holder
@@ -44,9 +50,10 @@ class _Attempt:
 
 
 class SecondFactor:
-    """Asks officers for a number. ``place``: the name of this installation in their apps.
+    """Manages the TOTP step of officers' sign-in. ``issuer_name`` is the installation's name in authenticator apps.
 
-    An attempt has the id of the e-mail code before it. Only the browser that typed this code has the id.
+    An attempt has the same id as the preceding e-mail code attempt. Only the browser that entered that code knows the
+    id.
     """
 
     def __init__(self, apps: Apps, place: str) -> None:
@@ -55,12 +62,19 @@ class SecondFactor:
         self._attempts: dict[str, _Attempt] = {}
 
     def is_missing(self, holder: Holder, salt: str = "") -> bool:
-        """Whether an officer must still type a number. ``salt``: that of the app whose number was typed."""
+        """Check whether an officer still has to enter a TOTP code.
+
+        ``salt`` identifies the authenticator app whose code the officer has entered, if any.
+        """
         app = self._apps.find(holder)
         return app is None or app.salt != salt
 
     def ask(self, id: str, holder: Holder, *, is_by_paper: bool = False) -> None:
-        """Begin an attempt of an officer whose address is proved. ``is_by_paper``: by a printed code, so only the app counts next."""
+        """Start a 2FA attempt for an officer whose e-mail address has been verified.
+
+        ``is_recovery_code`` means that a recovery code replaced the e-mailed code, so only a TOTP code is accepted
+        next.
+        """
         now, kept = self._apps.clock(), self._apps.find(holder)
         self._attempts = {id: one for id, one in self._attempts.items() if one.ends_at > now}
         if kept or not is_by_paper:
@@ -68,18 +82,21 @@ class SecondFactor:
             self._attempts[id] = _Attempt(holder, self._apps.new(), now + LIFE_SECONDS, relies_on)
 
     def is_asked(self, id: str) -> bool:
-        """Whether there is such an attempt."""
+        """Check whether a valid 2FA attempt with this id is pending."""
         attempt = self._attempts.get(id)
         if attempt is None or attempt.ends_at <= self._apps.clock():
             return False
         return not (attempt.relies_on and self.is_missing(attempt.holder, attempt.relies_on))
 
     def takes_codes(self, id: str) -> bool:
-        """Whether a code can stand in for the number in this attempt."""
+        """Check whether this attempt accepts a recovery code or a reset code instead of a TOTP code."""
         return not self._attempts[id].relies_on
 
     def setup(self, id: str) -> Setup | None:
-        """What to show in this attempt. None if the officer keeps an app: its secret is never shown again."""
+        """Return the data for setting up a new authenticator app in this attempt.
+
+        Return None if the officer is keeping an existing app, whose secret is never shown again.
+        """
         attempt = self._attempts[id]
         if self._apps.find(attempt.holder) and not attempt.is_new_phone:
             return None
@@ -89,7 +106,7 @@ class SecondFactor:
         return Setup(totp.secret, link, picture)
 
     def who_changes_phone(self, id: str, typed: str) -> Holder | None:
-        """The officer whose app would end if this number were redeemed."""
+        """Return the officer whose authenticator app would be replaced by redeeming this TOTP code, or None."""
         if not self.is_asked(id) or not (attempt := self._attempts[id]).is_new_phone:
             return None
         try:
@@ -99,10 +116,11 @@ class SecondFactor:
         return attempt.holder
 
     def redeem(self, id: str, typed: str, *, is_new_phone: bool = False) -> tuple[str, str] | None:
-        """The address and the salt of the app whose number or printed code was ``typed``.
+        """Verify a TOTP or recovery code, and return the officer's address and the salt of the authenticator app.
 
-        None if the officer sets up another app next: with ``is_new_phone``, and with the code of a colleague.
-        Raises WrongNumber, and, if the officer must begin again, CodeOver or TooManyNumbers.
+        Return None if the officer must set up a new app next, because ``is_new_phone`` is true or a colleague's reset
+        code was entered. Raise ``WrongTotpCode`` if the officer may try again, and ``CodeExpired`` or
+        ``TooManyTotpFailures`` if the officer must start over.
         """
         if not self.is_asked(id):
             raise CodeOver
@@ -130,9 +148,12 @@ class SecondFactor:
         return holder.account, (kept or attempt.app).salt
 
     def _take(self, attempt: _Attempt, app: App, typed: str) -> bool:
-        """Use up a number or a code. True if it was a colleague's. Raises WrongNumber and TooManyNumbers."""
+        """Consume a TOTP code, a recovery code or a colleague's reset code. Return True only for a reset code.
+
+        Raise ``WrongTotpCode`` or ``TooManyTotpFailures`` if the code is rejected.
+        """
         app.check_not_blocked(self._apps.clock())
-        if not attempt.relies_on:  # else the paper would be enough
+        if not attempt.relies_on:  # otherwise recovery codes alone would pass both factors
             if self._apps.take_given(attempt.holder, typed):
                 return True
             if self._apps.take_printed(attempt.holder, typed):

@@ -1,6 +1,7 @@
-"""Sessions, and the refresh tokens with which pages of other origins use them.
+"""Sign-in sessions, and the refresh tokens that clients on other origins use to renew access tokens.
 
-A session is a signed cookie. The rest is in memory: after a restart, a page sends its visitor here, who is still signed in.
+A session is a signed cookie. All other state is in memory: after a restart, a client redirects the user to the
+provider, where the user is still signed in.
 """
 
 import secrets
@@ -14,18 +15,21 @@ from services.signin.signer import Signer
 
 SESSION_SECONDS = 12 * 3600
 RENEWALS = 20
-"""Refresh tokens of one session: one for each window. A further one ends the one that was not used for the longest time."""
+"""Maximum number of refresh tokens per session, one for each browser window.
+
+Beyond this limit, the least recently used token is revoked.
+"""
 
 
 class Renewal(NamedTuple):
-    """What a refresh token stands for: ``client`` can have tokens as long as ``session`` lasts."""
+    """The grant behind a refresh token: ``client`` may obtain tokens for as long as ``session`` is valid."""
 
     session: str
     client: str
 
 
 class Sessions:
-    """The sessions that ``signer`` has signed."""
+    """Validates and revokes the sessions signed by ``signer``, and manages their refresh tokens."""
 
     def __init__(self, signer: Signer) -> None:
         self._signer = signer
@@ -34,18 +38,21 @@ class Sessions:
         self._ends: dict[str, int] = {}
 
     def name_in(self, session: str, late_seconds: int = 0) -> str:
-        """The name in a session that lasts, or did so ``late_seconds`` ago, and that nobody has ended. Else an empty text."""
+        """Return the user name in a session token, or an empty string if the session is invalid, expired or revoked.
+
+        A session that expired up to ``late_seconds`` ago is still accepted.
+        """
         name = self._signer.proven(session, late_seconds)
         return name if name and _id_of(session) not in self._ended else ""
 
     def end(self, session: str) -> None:
-        """End a session with its refresh tokens, also for whoever has a copy."""
-        # The credential of a system is signed in the same way, and would stay in memory for good.
+        """Revoke a session and its refresh tokens, including any copies of the cookie."""
+        # Ignore client secrets, which are signed the same way and would stay in memory forever.
         if self.name_in(session) and end_of(session) <= time.time() + SESSION_SECONDS:
             self._ended = _lasting(self._ended) | {_id_of(session): end_of(session)}
 
     def refresh_token(self, renewal: Renewal, after: str = "") -> str:
-        """A new refresh token. ``after``: the one whose place it takes."""
+        """Issue a refresh token. ``after`` is the token that it replaces in a rotation."""
         id = _id_of(renewal.session)
         if id not in self._ends:
             self._ends = _lasting(self._ends) | {id: end_of(renewal.session)}
@@ -59,19 +66,24 @@ class Sessions:
         return token
 
     def redeem(self, token: str) -> Renewal | None:
-        """Use up a refresh token. One that comes again was copied, so it also ends its successor (RFC 9700, section 4.14.2)."""
+        """Consume a refresh token and return its grant, or None if the token is invalid.
+
+        A token that is used twice must have been copied, so its successor is revoked too (RFC 9700, section 4.14.2).
+        """
         id, _, rest = token.partition(".")
         newest, renewal = self._renewals.get(id, {}).pop(rest.partition(".")[0], ("", None))
         return renewal if secrets.compare_digest(token.encode(), newest.encode()) else None
 
 
 def end_of(session: str) -> int:
-    """When a session ends at the latest, in Unix seconds. Its signature must have been checked."""
+    """Return a session's expiry as Unix time. The caller must have verified the session's signature."""
     return int(jwt.decode(session, options={"verify_signature": False})["exp"])
 
 
 def _id_of(session: str) -> str:
-    """Of the signed part, because a signature can be written in several ways."""
+    """Return a session's id: a hash of the JWT without its signature, because a signature has several valid
+    encodings.
+    """
     return sha256(session.rpartition(".")[0].encode()).hexdigest()[:32]
 
 

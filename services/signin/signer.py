@@ -1,4 +1,4 @@
-"""Signs access tokens, and serves the public key that verifies them."""
+"""Signing of tokens, and the endpoint for the public key that verifies them."""
 
 import hmac
 import json
@@ -31,10 +31,10 @@ JWKS_PATH = "/.well-known/jwks.json"
 LIFETIME_SECONDS = 15 * 60
 AUDIENCE = "gongyue"
 PAGES = "pages"
-"""The client that gets the tokens of people."""
+"""The default OAuth client id, used in tokens issued to people."""
 
 RS256_CLIENT = "pages-rs256"
-"""Its ID tokens are signed with RS256, because some libraries know no EdDSA."""
+"""The client id whose ID tokens are signed with RS256, for libraries that do not support EdDSA."""
 
 PROOF = "proof+jwt"
 
@@ -44,7 +44,7 @@ log = get_logger(__name__)
 
 
 class UnusableKeyFile(SystemExit):
-    """The key file exists but contains no Ed25519 private key."""
+    """Raised when the key file exists but contains no Ed25519 private key."""
 
     def __init__(self, key_file: Path) -> None:
         super().__init__(
@@ -53,13 +53,14 @@ class UnusableKeyFile(SystemExit):
 
 
 class Signer:
-    """Signs access tokens with the Ed25519 key in ``key_file``, which is created if missing. None: a temporary key.
+    """Signs tokens with the Ed25519 key in ``key_file``.
 
-    ``folder``: that of the key, for what else the issuer must keep.
+    The file is created if it is missing. If ``key_file`` is None, a temporary key is used. The ``folder`` attribute is
+    the key's directory, where the provider also stores its other files.
     """
 
     def __init__(self, key_file: Path | None, *, issuer: str, audience: str = AUDIENCE) -> None:
-        """Raises ``UnusableKeyFile``, a ``SystemExit``."""
+        """Raise ``UnusableKeyFile``, a ``SystemExit``, if the key file is invalid."""
         self.issuer = issuer
         self.folder = key_file and key_file.parent
         self._audience = audience
@@ -71,16 +72,19 @@ class Signer:
         self._rsa_lock = threading.Lock()
 
     def key_set(self) -> dict[str, Any]:
-        """The public key of access tokens as a JWKS."""
+        """Return the public key for access tokens as a JWKS."""
         return {"keys": [_public(self._jwk)]}
 
     def id_token_keys(self) -> dict[str, Any]:
-        """The public keys of ID tokens as a JWKS."""
+        """Return the public keys for ID tokens as a JWKS."""
         self._rsa_key()
         return {"keys": [_public(self._jwk), self._rsa_public]}
 
     def _rsa_key(self) -> PyJWK:
-        """It is created when it is first needed. It has its own file, so that earlier releases can still read theirs."""
+        """Return the RSA signing key, generating it on first use.
+
+        It is stored in a separate file, so that earlier releases can still read the main key file.
+        """
         with self._rsa_lock:
             if self._rsa is None:
                 jwk = _stored_rsa_key(self._rsa_file) if self._rsa_file else _new_rsa_key()
@@ -96,9 +100,9 @@ class Signer:
         lifetime_seconds: int = LIFETIME_SECONDS,
         now: Callable[[], float] = time.time,
     ) -> str:
-        """An access token (RFC 9068) for ``sub``, with ``roles`` in the organ. ``now`` returns Unix seconds.
+        """Issue an access token (RFC 9068) for ``sub`` with the given officer ``roles``. ``now`` returns Unix time.
 
-        Raises ValueError for a role outside the organ and for a lifetime over 15 minutes.
+        Raise ``ValueError`` if a role is not an officer role or the lifetime exceeds 15 minutes.
         """
         if not TOKEN_ROLES.issuperset(roles):
             raise ValueError("a token can only contain organ roles")
@@ -120,12 +124,15 @@ class Signer:
         return jwt.encode(claims, PyJWK(self._jwk), headers=headers)
 
     def id_token(self, **claims: object) -> str:
-        """An ID token (OpenID Connect Core 1.0, section 2). The API refuses it, because its ``iss`` is another."""
+        """Issue an ID token (OpenID Connect Core 1.0, section 2).
+
+        The API does not accept it as an access token, because it has a different ``iss``.
+        """
         key = self._rsa_key() if claims["aud"] == RS256_CLIENT else PyJWK(self._jwk)
         return jwt.encode(claims, key, key.algorithm_name, headers={"kid": key.key_id})
 
     def subject_of(self, access_token: str) -> str:
-        """The ``sub`` of a valid access token. Else an empty text."""
+        """Return the ``sub`` of an access token, or an empty string if the token is invalid."""
         key = PyJWK(_public(self._jwk))
         try:
             claims = jwt.decode(
@@ -136,13 +143,21 @@ class Signer:
         return str(claims["sub"])
 
     def proof(self, name: str, seconds: int) -> str:
-        """A signed text that only ``proven`` accepts: the session of a person, or the secret of a system."""
+        """Return a signed JWT that serves as a person's session token or a system's client secret.
+
+        Only ``verify_proof`` accepts it. It expires after ``seconds``.
+        """
         claims = {"aud": self.issuer, "sub": name, "exp": int(time.time()) + seconds}
-        claims["jti"] = secrets.token_urlsafe(9)  # so that one of two sessions can end
+        claims["jti"] = secrets.token_urlsafe(
+            9
+        )  # unique, so that each session can be revoked separately
         return jwt.encode(claims, PyJWK(self._jwk), headers={"typ": PROOF})
 
     def proven(self, proof: str, late_seconds: int = 0) -> str:
-        """The name in a proof that is still valid, or was so ``late_seconds`` ago. Else an empty text."""
+        """Verify a session token or client secret and return the name in it, or an empty string if it is invalid.
+
+        A token that expired up to ``late_seconds`` ago is still accepted.
+        """
         key = PyJWK(_public(self._jwk))
         try:
             found = jwt.decode_complete(
@@ -150,15 +165,15 @@ class Signer:
             )
         except PyJWTError:
             return ""
-        # An access token can have the same audience.
+        # Check the type, because an access token can have the same audience.
         return str(found["payload"]["sub"]) if found["header"].get("typ") == PROOF else ""
 
     def secret(self, name: str) -> bytes:
-        """A secret of 32 bytes that follows from the key and ``name``."""
+        """Derive a 32-byte secret from the signing key and ``name``."""
         return hmac.digest(self._jwk["d"].encode(), name.encode(), "sha256")
 
     def app(self) -> Starlette:
-        """The app that serves the public key at ``JWKS_PATH``. It does not issue tokens over HTTP."""
+        """Return an ASGI app that serves the public key at ``JWKS_PATH``. The app does not issue tokens."""
 
         async def jwks(_request: Request) -> JSONResponse:
             return JSONResponse(self.key_set(), headers={"Cache-Control": "public, max-age=600"})
@@ -181,13 +196,16 @@ def _new_rsa_key() -> dict[str, Any]:
 
 
 def _thumbprint(jwk: dict[str, Any], *names: str) -> str:
-    """RFC 7638."""
+    """Return the JWK thumbprint (RFC 7638), computed from the members in ``names``."""
     public = json.dumps({name: jwk[name] for name in names}, separators=(",", ":"))
     return urlsafe_b64encode(sha256(public.encode()).digest()).rstrip(b"=").decode()
 
 
 def _stored_rsa_key(key_file: Path) -> dict[str, Any]:
-    """A file that cannot be used must not stop clients that do not need it. A temporary key then signs."""
+    """Load the RSA key from ``key_file``, creating the file if it is missing.
+
+    If the file is unusable, return a temporary key, so that clients that do not need RSA keep working.
+    """
     with suppress(OSError, ValueError, PyJWTError):
         if not key_file.exists():
             _store(_new_rsa_key(), key_file)
@@ -213,9 +231,11 @@ def _stored_key(key_file: Path) -> dict[str, Any]:
 
 
 def _store(jwk: dict[str, Any], key_file: Path) -> None:
-    """Create the file atomically, readable by its owner only. Keeps a file that another process created first."""
+    """Create the key file atomically, readable only by its owner. A file that another process created first is left
+    intact.
+    """
     key_file.parent.mkdir(parents=True, exist_ok=True)
-    with tempfile.NamedTemporaryFile(dir=key_file.parent) as draft:  # has mode 0600
+    with tempfile.NamedTemporaryFile(dir=key_file.parent) as draft:  # created with mode 0600
         draft.write(json.dumps(jwk).encode())
         draft.flush()
         with suppress(FileExistsError):

@@ -1,7 +1,7 @@
-"""The page on which a representative connects the unit's own systems, such as its office software.
+"""The page where a representative connects the unit's own systems, such as its office software, to the API.
 
-A system has a credential of this provider, and a mandate on the register. Only the mandate decides what the credential is
-worth, so there is nothing else to end.
+A system has client credentials from this provider and a mandate (an authorization) in the member register. The mandate
+alone determines what the credentials allow, so ending the mandate is enough to revoke access.
 """
 
 import re
@@ -30,7 +30,10 @@ from services.signin.protocol import PREFIX, SYSTEM, Provider
 from services.signin.signer import Signer
 
 CREDENTIAL_SECONDS = 100 * 365 * 24 * 3600
-"""The credential ends with the mandate. An expiry date of its own would stop a system without warning."""
+"""Lifetime of a system's client secret, in effect unlimited.
+
+Access ends with the system's mandate. A separate expiry date would stop a system without warning.
+"""
 
 ENDED = {
     "title": "该系统已停用，请重新打开本页。This system was ended. Open the page again to connect another."
@@ -41,18 +44,21 @@ BUTTONS = {
     "allow": ("reading", {"reads_all": True}),
     "limit": ("reading", {"reads_all": False}),
 }
-"""The buttons beside a system, with the action on its mandate and the body."""
+"""The buttons shown for each system, each mapped to the API action on the system's mandate and the request body."""
 
 
 class Uses:
-    """When each system last got a token: the time of a file in ``folder``. None: in memory."""
+    """Tracks when each system last obtained a token, as the modification time of a file in ``folder``.
+
+    If ``folder`` is None, the times are held in memory.
+    """
 
     def __init__(self, folder: Path | None) -> None:
         self._folder = folder
         self._kept: dict[str, float] = {}
 
     def add(self, system: str) -> None:
-        """The system gets a token now."""
+        """Record that the system has just obtained a token."""
         if self._folder is None:
             self._kept[system] = time.time()
         else:
@@ -60,7 +66,10 @@ class Uses:
             (self._folder / system).touch()
 
     def last(self, system: str) -> str | None:
-        """The instant of the last use. ``system``: any ``sub`` on the register, so it may be no name of a file."""
+        """Return when the system last obtained a token, in ISO 8601 format, or None if it never has.
+
+        ``system`` can be any ``sub`` from the member register, so it is not necessarily a safe file name.
+        """
         at = self._kept.get(system)
         if self._folder and re.fullmatch(f"{SYSTEM}[0-9a-f]+", system):
             file = self._folder / system
@@ -69,7 +78,10 @@ class Uses:
 
 
 class Systems:
-    """The systems of all units. ``http`` reaches the API, which decides what the person at the page may do."""
+    """Serves the page for managing a unit's connected systems, and checks their mandates when they request tokens.
+
+    ``http`` is a client for the API, which enforces the signed-in user's permissions.
+    """
 
     def __init__(
         self, provider: Provider, signer: Signer, http: httpx.AsyncClient, url: str, frame: Frame
@@ -82,7 +94,7 @@ class Systems:
         self._uses = Uses(signer.folder and signer.folder / "systems")
 
     def routes(self) -> list[Route]:
-        """The page in both languages."""
+        """Return the page's routes for both languages."""
         path = "systems/{member}"
         return [
             Route(f"{PREFIX}/{known}/{path}", partial(self._serve, known), methods=["GET", "POST"])
@@ -90,7 +102,9 @@ class Systems:
         ]
 
     async def admit(self, system: str) -> str:
-        """The system if it has a valid mandate, else an empty text. Keeps when that was."""
+        """Return the system's client id and record the use if it has a valid mandate. Otherwise return an empty
+        string.
+        """
         if not system:
             return ""
         api = Api(self._http, Visitor(await self._provider.token_of(system)), "en")
@@ -140,9 +154,10 @@ class Systems:
         return draw("systems", status, unit=unit, systems=systems, refusal=refusal, typed=typed)
 
     async def _connect(self, api: Api, path: str, name: str, form: FormData) -> tuple[str, str]:
-        """Appoint a system. Returns its id and its secret. Raises Refused.
+        """Give a new system a mandate and return its client id and secret. Raise ``Refused`` if the request is
+        rejected.
 
-        The id is computed from the form and the person, so a form that is sent twice connects one system.
+        The id is derived from the form and the user, so submitting the form twice connects only one system.
         """
         seed = "\0".join([str(api.visitor.sub), path, str(form.get("key")), name])
         system = f"{SYSTEM}{sha256(seed.encode()).hexdigest()[:32]}"
@@ -165,7 +180,10 @@ class Systems:
 
 
 async def _change(api: Api, path: str, button: str, mandate: str) -> None:
-    """Take the action of a button once, also after a second click. Raises Refused."""
+    """Perform a button's action on a system's mandate. Raise ``Refused`` if the API rejects it.
+
+    An idempotency key makes a second click harmless.
+    """
     action, body = BUTTONS[button]
     id = quote(mandate, safe="")
     once = {"Idempotency-Key": f"{button}-{id}"}
@@ -173,7 +191,9 @@ async def _change(api: Api, path: str, button: str, mandate: str) -> None:
 
 
 async def _machines(api: Api, path: str) -> Sequence[dict[str, Any]]:
-    """All mandates of systems that the unit has given, also those that have ended. Raises Refused."""
+    """Fetch all mandates that the unit has given to systems, including ended ones. Raise ``Refused`` on an API
+    error.
+    """
     found: list[dict[str, Any]] = []
     asked: dict[str, Any] = {"limit": 200}
     while asked:

@@ -1,4 +1,4 @@
-"""``/v1/mailbox``, the state of the association's mailbox, and the unsubscribe link in e-mails (RFC 8058)."""
+"""Routes for the status of the association's mailbox (``/v1/mailbox``) and for unsubscribe links (RFC 8058)."""
 
 from datetime import datetime
 from pathlib import Path
@@ -36,7 +36,7 @@ _templates = Environment(loader=FileSystemLoader(TEMPLATES), autoescape=True, tr
 
 UNKNOWN: dict[int | str, dict[str, Any]] = {
     404: {
-        "description": "A page which says that the link does not work.",
+        "description": "An HTML page saying that the link is invalid.",
         "content": {"text/html": {"schema": {"type": "string"}}},
     }
 }
@@ -46,23 +46,29 @@ Token = Annotated[str, InPath(max_length=200)]
 
 @router.get(
     "/{token}",
-    summary="The page to unsubscribe",
+    summary="Show the unsubscribe page",
     response_class=HTMLResponse,
     responses=UNKNOWN,
 )
 async def read_unsubscription(token: Token, ctx: CurrentContext) -> HTMLResponse:
-    """It says which e-mail ends, and has a button. Only the button has an effect, because programs open links, too."""
+    """Returns an HTML page that names the kind of e-mail to unsubscribe from and has a confirmation button.
+
+    Opening the page changes nothing, because automated link scanners open links too.
+    """
     return _page_about(token, ended_by(ctx.keyring, token), is_done=False)
 
 
 @router.post(
     "/{token}/confirmation",
-    summary="Unsubscribe on the page",
+    summary="Submit the form on the unsubscribe page",
     response_class=HTMLResponse,
     responses=UNKNOWN,
 )
 async def confirm_unsubscription(token: Token, ctx: CurrentContext) -> HTMLResponse:
-    """The button of the page. The response is a page, also if the e-mail has ended before."""
+    """Unsubscribes the recipient. The button on the unsubscribe page calls this operation.
+
+    Returns an HTML confirmation page, even if the recipient has already unsubscribed.
+    """
     ended = ended_by(ctx.keyring, token)
     if ended is not None:
         await end(ctx.tx, ended)
@@ -81,7 +87,10 @@ mailbox_router = APIRouter(
 
 
 class MailboxOut(View):
-    """Only officers get more than `is_refusing`, and only while it is true."""
+    """The status of the mailbox from which the association sends e-mail.
+
+    The fields other than `is_refusing` are set only for officers, and only while `is_refusing` is true.
+    """
 
     model_config = shown(
         {
@@ -96,26 +105,36 @@ class MailboxOut(View):
     is_refusing: bool
     fault: MailboxFault | None = None
     since: datetime | None = None
-    emails_waiting: Annotated[int | None, Field(description="They leave by themselves.")] = None
+    emails_waiting: Annotated[
+        int | None,
+        Field(
+            description="Number of queued e-mails. They are sent automatically once the mailbox works again."
+        ),
+    ] = None
     refuses_content: Annotated[
         bool | None,
         Field(
-            description="With the fault `sender`: the server accepts the recipients, and then refuses every e-mail."
+            description="True if the mail server accepts the recipients but then rejects every message. Occurs with the fault `sender`."
         ),
     ] = None
 
 
 class ReportMailbox(Body):
-    """What the mailbox did with an e-mail. Without `fault`, it took it."""
+    """The result of an attempt to send an e-mail. Omit `fault` if the mail server accepted the e-mail."""
 
     model_config = sent({"fault": "limit"})
 
     fault: Choice[MailboxFault] | None = None
 
 
-@mailbox_router.get("", dependencies=[Depends(PUBLIC_ACCESS)], summary="Whether e-mail can be sent")
+@mailbox_router.get(
+    "", dependencies=[Depends(PUBLIC_ACCESS)], summary="Get the status of outgoing e-mail"
+)
 async def read_mailbox(ctx: CurrentContext) -> MailboxOut:
-    """A refused recipient does not count. It ends by itself when the mailbox works again."""
+    """Returns whether the association's mail server is currently rejecting all outgoing e-mail.
+
+    The rejection of a single recipient does not count. The status clears automatically when sending works again.
+    """
     known = await find_fault(ctx.db)
     if known is None or not ctx.actor.roles:
         return MailboxOut(is_refusing=known is not None)
@@ -133,11 +152,12 @@ async def read_mailbox(ctx: CurrentContext) -> MailboxOut:
     "/reports",
     status_code=204,
     dependencies=[Depends(role(Role.OPERATOR))],
-    summary="Report on the mailbox",
+    summary="Report the result of sending an e-mail",
 )
 async def report_mailbox(body: ReportMailbox, ctx: CurrentContext) -> None:
-    """Sign-in by e-mail calls this, because it sends its codes itself, and can be another process.
+    """Records whether the association's mail server accepted an e-mail.
 
-    A fault raises the alarm, but stops no e-mail.
+    The built-in sign-in service calls this operation, because it sends sign-in codes itself and may run as a separate
+    process. A reported `fault` raises the mailbox alarm but does not pause outgoing e-mail.
     """
     await note_fault(ctx.tx, body.fault)

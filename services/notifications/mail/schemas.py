@@ -1,4 +1,4 @@
-"""Request and response models of the address at which an officer hears that something waits."""
+"""Request and response models for the address of an officer's morning e-mail about unread notices."""
 
 from typing import Annotated, Any, Literal, Self
 
@@ -9,7 +9,7 @@ from shared.http.views import View, sent, shown
 
 
 class WriteTo(Body):
-    """The address of an officer."""
+    """The address at which an officer wants to receive the morning e-mail about unread notices."""
 
     model_config = sent({"email": "li@association.example"})
 
@@ -17,7 +17,7 @@ class WriteTo(Body):
 
 
 class OfficerEmailOut(View):
-    """Where an officer gets an e-mail in the morning."""
+    """The address at which an officer receives a morning e-mail when there are new unread notices."""
 
     model_config = shown(
         {"object": "officer_email", "email": "li@association.example", "refusal": None}
@@ -27,10 +27,12 @@ class OfficerEmailOut(View):
     email: str | None
     refusal: Annotated[
         str | None,
-        Field(description="What the mail server said about the latest e-mail, if it refused it."),
+        Field(
+            description="The mail server's response if it rejected the latest e-mail, otherwise null."
+        ),
     ]
 
     @classmethod
     def of(cls, row: Any) -> Self:
-        """Convert the row of an address. None: the officer gets no e-mail."""
+        """Build the response from an officer's address row. ``row`` is None if the officer gets no morning e-mail."""
         return cls(email=row and row.address, refusal=row and row.refusal)

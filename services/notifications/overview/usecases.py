@@ -1,6 +1,6 @@
-"""Follows days off and deletions of personal data, and forwards notices for former members (Art. 19, 22, 28).
+"""Use cases for changed non-working days, deletion of personal data, and notices to former members (Art. 19, 22, 28).
 
-An answer reaches a former member at its last contact address, and its successor in the inbox.
+A response reaches a former member by e-mail at its last contact address, and reaches its successor in the inbox.
 """
 
 from dataclasses import replace
@@ -43,7 +43,10 @@ from shared.kernel.ids import ID_DIGITS, new_id
 
 
 async def with_successors(tx: Transaction, event: Event, news: Announcement) -> Announcement:
-    """Address news of a petition also to the successors of its unit. The events of cases name them already."""
+    """Add the successors of the petitioning unit (after a merger) to the audience of a notice about a petition.
+
+    Other notices are returned unchanged. Events from the cases service already name the successors.
+    """
     if not isinstance(event, PetitionAdvanced | PetitionCorrected):
         return news
     units = (event.member_id, *await petitions.successors_in(tx, event.petition_id))
@@ -53,9 +56,10 @@ async def with_successors(tx: Transaction, event: Event, news: Announcement) -> 
 async def write_after_exit(
     tx: Transaction, event: Event, issuer: Issuer | None, sender: str
 ) -> None:
-    """Send the notice about ``event`` to the last contact address of each unit that it concerns and that has left.
+    """E-mail the notice about ``event`` to the last contact address of each former member that it concerns.
 
-    The letter has the answer to a petition, because nobody may be left to sign in. Of a case, e-mail has only the title.
+    The e-mail includes the answer to a petition, because the unit may have no one left who can sign in. For a case, it
+    includes only the title.
     """
     units = await last_contacts.left_among(tx, await _concerned(tx, event))
     if not units:
@@ -86,7 +90,10 @@ async def _concerned(tx: Transaction, event: Event) -> list[str]:
 
 
 async def follow_days(tx: Transaction, event: DaysEntered) -> None:
-    """Keep the days, and move running last days off them. Members that have not acknowledged a circular hear the new one."""
+    """Store changed non-working days, and postpone the open deadlines that fall on them.
+
+    Members that have not acknowledged an affected circular are notified of the new deadline.
+    """
     moves = await save_days_off(tx, event)
     rulebook = await rulebook_in_force(tx)
     for id in await circulars_ending_on(tx, list(moves)):
@@ -94,7 +101,9 @@ async def follow_days(tx: Transaction, event: DaysEntered) -> None:
         awaited = await reach.get_awaited(tx, id)
         last_day = moves[awaited.due_on]
         await set_last_day(tx, awaited.notice_id, last_day)
-        if circular.remind_on is not None:  # else nobody is to be reminded, as of a blocked text
+        if (
+            circular.remind_on is not None
+        ):  # None means no reminders, for example for a blocked circular
             circular.remind_on = next_reminder(last_day, tx.today, rulebook)
             await circulars.save_circular(tx, circular)
             await ask_to_acknowledge(tx, circular, await reach.get_awaited(tx, id))
@@ -105,7 +114,10 @@ LIST_ID = f"fup_{'0' * ID_DIGITS}"
 
 
 async def delete_copies(tx: Transaction, event: DataDeleted) -> None:
-    """Remove what events, letters, notices and logs repeat of it. The hashes of notices stay in the public log."""
+    """Erase the copies of deleted personal data from stored events, e-mails, notices and delivery logs.
+
+    The hashes of notices remain in the public log.
+    """
     await store.empty_names_of_returns(tx, event.returning_members)
     await empty_events(tx, event)
     await store.delete_contacts(tx, event.last_contacts)
@@ -114,6 +126,9 @@ async def delete_copies(tx: Transaction, event: DataDeleted) -> None:
 
 
 async def list_petitioners(tx: Transaction) -> int:
-    """Announce the former units with an open petition, if they have changed. Their last addresses are still needed."""
+    """Publish the list of former members with an open petition, whose last contact addresses must be retained.
+
+    Return 1 if the list was published, or 0 if it has not changed.
+    """
     units = await former_among(tx, await store.units_with_open_petitions(tx))
     return await publish_if_new(tx, PetitionersListed(list_id=LIST_ID, units=units))

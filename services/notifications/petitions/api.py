@@ -1,4 +1,4 @@
-"""``/v1/petitions``: members state wishes and demands, and the organ passes them on and answers them (Art. 19)."""
+"""Routes for ``/v1/petitions``: members submit requests, and the association forwards and answers them (Art. 19)."""
 
 from collections.abc import Sequence
 from typing import Annotated, Any
@@ -31,10 +31,10 @@ from shared.kernel.lifecycle import NotAllowedNow
 
 
 class PetitionsContext(NotificationsContext):
-    """Shows petitions."""
+    """Request context that builds the response models for petitions."""
 
     def petition(self, petition: Petition) -> PetitionOut:
-        """A petition with the steps that the caller may see."""
+        """Build the response model for a petition, with the details that the caller may see."""
         return PetitionOut.of(petition, self.actor, self.url)
 
 
@@ -58,21 +58,30 @@ def _seen_by(ctx: PetitionsContext) -> dict[str, Any]:
 @router.post("", dependencies=[Depends(MEMBERS)], status_code=201, summary="Submit a petition")
 @declares(location=True)
 async def submit_petition(body: SubmitPetition, ctx: CurrentPetitionsContext) -> PetitionOut:
-    """A wish or demand of your unit. The secretary passes it on or answers it, and you get a notice of each step."""
+    """Submits a petition: a request or suggestion from your unit to the association.
+
+    A secretary forwards or answers the petition, and your unit gets a notice of each step.
+    """
     petition = await usecases.submit_petition(ctx.tx, ctx.actor, body.title, body.text)
     return ctx.created(ctx.petition(petition))
 
 
-@router.get("", dependencies=[Depends(READERS)], summary="Petitions, the latest first")
+@router.get("", dependencies=[Depends(READERS)], summary="List petitions")
 async def list_petitions(
     ctx: CurrentPetitionsContext,
     pager: CurrentPager,
     status: Annotated[
-        PetitionStatus | None, Query(description="Only petitions with this status.")
+        PetitionStatus | None, Query(description="Only return petitions with this status.")
     ] = None,
-    q: Annotated[Line | None, Query(description="Words in the title.")] = None,
+    q: Annotated[
+        Line | None,
+        Query(description="Only return petitions whose title contains all of these words."),
+    ] = None,
 ) -> Page[PetitionOut]:
-    """The secretary sees all petitions, a unit its own and those of the units that have merged into it."""
+    """Lists petitions, newest first.
+
+    Secretaries see all petitions. A unit sees its own petitions and those of the units that have merged into it.
+    """
     wanted = {"status": status, "words": words_of(q)}
     filters = _seen_by(ctx) | {name: value for name, value in wanted.items() if value}
     return await pager.page(
@@ -83,9 +92,9 @@ async def list_petitions(
     )
 
 
-@router.get("/{petition_id}", dependencies=[Depends(READERS)], summary="One petition")
+@router.get("/{petition_id}", dependencies=[Depends(READERS)], summary="Get a petition")
 async def read_petition(petition_id: PetitionId, ctx: CurrentPetitionsContext) -> PetitionOut:
-    """With every step of the organ."""
+    """Returns a petition with every step that the association has taken on it."""
     return ctx.petition(await store.get_petition(ctx.db, id=petition_id, **_seen_by(ctx)))
 
 
@@ -94,7 +103,10 @@ async def read_petition(petition_id: PetitionId, ctx: CurrentPetitionsContext) -
 )
 @declares(NotAllowedNow, PetitionsUnknown)
 async def forward_petitions(body: ForwardPetitions, ctx: CurrentPetitionsContext) -> PetitionsOut:
-    """Petitions about the same subject can be forwarded together, also several times."""
+    """Records that one or more petitions were forwarded to a department, with the proof of receipt.
+
+    Petitions on the same subject can be forwarded together, and a petition can be forwarded more than once.
+    """
     step = Step(
         kind=StepKind.FORWARDING,
         at=ctx.tx.now,
@@ -109,7 +121,10 @@ async def forward_petitions(body: ForwardPetitions, ctx: CurrentPetitionsContext
 @router.post("/answer", dependencies=[Depends(SECRETARY)], summary="Answer petitions")
 @declares(NotAllowedNow, PetitionsUnknown)
 async def answer_petitions(body: AnswerPetitions, ctx: CurrentPetitionsContext) -> PetitionsOut:
-    """All named petitions get the same answer. Only two secretaries can correct it."""
+    """Records the same answer for all listed petitions.
+
+    Correcting an answer later requires the approval of a second secretary.
+    """
     step = Step(kind=StepKind.ANSWER, at=ctx.tx.now, by=ctx.own_subject, text=body.text)
     return await _taken(body.petitions, step, ctx)
 
@@ -124,7 +139,10 @@ async def answer_petitions(body: AnswerPetitions, ctx: CurrentPetitionsContext) 
 async def correct_answer(
     petition_id: PetitionId, body: CorrectAnswer, ctx: CurrentPetitionsContext
 ) -> PetitionOut:
-    """It needs a second secretary. The new answer is a further step, the former one stays, and the member is told."""
+    """Replaces the answer to a petition. A second secretary must approve the correction.
+
+    The new answer is added as another step, the previous answer remains visible, and the member is notified.
+    """
     step = Step(kind=StepKind.ANSWER, at=ctx.tx.now, by=ctx.own_subject, text=body.text)
     return ctx.petition(await usecases.correct_answer(ctx.tx, petition_id, step))
 

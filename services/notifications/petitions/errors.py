@@ -5,14 +5,14 @@ from shared.kernel.text import Text
 
 
 class PetitionsUnknown(Invalid):
-    """Some of the chosen requests do not exist."""
+    """Some of the selected requests do not exist."""
 
     zh = "所列意见中有的不存在。"
     title = Text("所列意见中有的不存在", "Some of the requests do not exist")
 
 
 class AnswerUnchanged(Invalid):
-    """The corrected answer has the same words as the present one."""
+    """The corrected answer is identical to the current answer."""
 
     zh = "更正后的答复与现有答复相同。"
     title = Text("答复没有变化", "The answer is the same")

@@ -1,4 +1,4 @@
-"""Use cases of petitions (Art. 19)."""
+"""Use cases for submitting, forwarding and answering petitions (Art. 19)."""
 
 from collections.abc import Sequence
 
@@ -16,7 +16,7 @@ from shared.kernel.text import Text
 
 
 async def submit_petition(tx: Transaction, actor: Actor, title: str, text: str) -> Petition:
-    """Submit a petition of the caller's unit. The secretary gets a notice."""
+    """Submit a petition on behalf of the caller's unit, and notify the secretaries."""
     petition = Petition(
         new_id("pet"), member_of(actor), title, text, created_at=tx.now, updated_at=tx.now
     )
@@ -26,7 +26,10 @@ async def submit_petition(tx: Transaction, actor: Actor, title: str, text: str) 
 
 
 async def take_step(tx: Transaction, ids: Sequence[str], step: Step) -> list[Petition]:
-    """Record one step for several petitions, all or none. Each member gets a notice. Raises PetitionsUnknown."""
+    """Record the same forwarding or answer for several petitions atomically, and notify each member.
+
+    Raise ``PetitionsUnknown`` if any of the ids does not exist.
+    """
     known = await store.lock_petitions(tx, ids)
     unknown = [place for place, id in enumerate(ids) if id not in known]
     if unknown:
@@ -50,7 +53,7 @@ async def take_step(tx: Transaction, ids: Sequence[str], step: Step) -> list[Pet
 
 
 async def correct_answer(tx: Transaction, petition_id: str, answer: Step) -> Petition:
-    """Replace the answer to a petition. It needs a second secretary. The member gets a notice."""
+    """Replace the answer to a petition and notify the member. A second secretary must approve the change."""
     petition = (await store.lock_petitions(tx, [petition_id])).get(petition_id)
     if petition is None:
         raise NotFound

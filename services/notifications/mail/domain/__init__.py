@@ -1,1 +1,1 @@
-"""The layout of e-mail, and how rejections and bounces are interpreted."""
+"""E-mail layout, and the interpretation of SMTP rejections and bounces."""

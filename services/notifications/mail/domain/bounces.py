@@ -1,4 +1,7 @@
-"""What mail servers say when they refuse an e-mail or return it. Few answers mean that the address does not exist."""
+"""Parsing of SMTP rejections and bounce messages.
+
+Only a few responses prove that the recipient's address does not exist.
+"""
 
 import re
 from dataclasses import dataclass
@@ -8,15 +11,15 @@ from email.message import Message
 from shared.kernel.mailbox import decoded
 
 NO_SUCH_ADDRESS = frozenset({"5.1.1", "5.1.2", "5.1.3", "5.1.6", "5.1.10", "5.2.1"})
-"""The enhanced status codes of addresses that do not exist or take no e-mail (RFC 3463, RFC 7505).
+"""Enhanced status codes which mean that an address does not exist or accepts no e-mail (RFC 3463, RFC 7505).
 
-All others can be a fault of the association's own server or pass, also a plain 550.
+Any other code, including a plain 550, may be temporary or caused by the association's own server.
 """
 
 _DIAGNOSTIC = re.compile(r"\s*smtp;\s*5\d\d[\s-]", re.IGNORECASE)
 _STATUS = re.compile(r"\s*([245]\.\d{1,3}\.\d{1,3})(?![\d.])")
 _VAGUE = re.compile(r"\s*5\.\d{1,3}\.0(?![\d.])")
-"""The codes for "other or undefined"."""
+"""Pattern for the enhanced status codes that mean "other or undefined"."""
 
 _RECIPIENT = re.compile(r"user|mailbox|account|recipient|address", re.IGNORECASE)
 _MISSING = re.compile(
@@ -28,9 +31,10 @@ LONGEST = 300
 
 @dataclass(frozen=True, slots=True)
 class Returned:
-    """An e-mail that came back from ``address``. ``words``: the reason that the server gave.
+    """A bounced e-mail. ``address`` is the recipient, and ``words`` is the reason that the mail server gave.
 
-    ``no_such_address``: the code says that the address does not exist. ``is_missing``: the code or the words do.
+    ``no_such_address`` is true if the status code says that the address does not exist. ``is_missing`` is true if
+    either the code or the text of the response says so.
     """
 
     address: str
@@ -40,15 +44,16 @@ class Returned:
 
 
 def names_no_such_address(words: str) -> bool:
-    """True if ``words`` begin with an enhanced status code that means that the address does not exist."""
+    """Check whether an SMTP response starts with an enhanced status code for a nonexistent address."""
     status = _STATUS.match(words)
     return status is not None and status[1] in NO_SUCH_ADDRESS
 
 
 def suggests_no_such_address(words: str) -> bool:
-    """True if ``words`` have no precise status code, but say that there is no such recipient, as those of qq.com and 163.com do.
+    """Check whether an SMTP response has no precise status code but says in its text that the recipient does not exist.
 
-    Others write so to senders that they do not trust. So this is a reason to ask, not to give the address up.
+    qq.com and 163.com respond this way. Other providers send the same text to senders they do not trust, so it is a
+    reason to verify the address, not to disable it.
     """
     has_precise_code = _STATUS.match(words) and not _VAGUE.match(words)
     return (
@@ -60,20 +65,26 @@ def suggests_no_such_address(words: str) -> bool:
 
 
 def without_address(words: str, address: str) -> str:
-    """``words`` in one line for the log and for officers. Servers like to repeat the address."""
+    """Shorten an SMTP response to one line and redact the recipient's address, which servers often repeat.
+
+    The result is written to the log and shown to officers.
+    """
     short = " ".join(words.split())[:LONGEST]
     return re.sub(re.escape(address), "…", short, flags=re.IGNORECASE)
 
 
 def returned_by(report: bytes) -> list[Returned]:
-    """The recipients that an e-mail did not reach, according to a delivery report (RFC 3464). Leaves out delays."""
+    """Parse a delivery status notification (RFC 3464) and return a bounce for each failed recipient.
+
+    Recipients whose delivery is only delayed are omitted.
+    """
     message = message_from_bytes(report, policy=policy.default)
     found = []
     for part in message.walk():
         address = _recipient_in(part)
         if address and str(part["Action"]).strip().lower() == "failed":
             status, diagnostic = str(part["Status"] or ""), _diagnostic_in(part)
-            # Some servers write 5.0.0 for everything, and the other server's answer below it.
+            # Some servers report 5.0.0 for every failure and give the remote server's response in the diagnostic.
             response = _DIAGNOSTIC.sub("", diagnostic) if _VAGUE.match(status) else status
             words = without_address(f"{status} {diagnostic}", address)
             is_certain = names_no_such_address(response)
@@ -83,13 +94,16 @@ def returned_by(report: bytes) -> list[Returned]:
 
 
 def _diagnostic_in(part: Message) -> str:
-    """The other server's reply, which can be in GBK."""
+    """Return the remote server's response from the ``Diagnostic-Code`` header, which may be encoded in GBK."""
     found = (value for name, value in part.raw_items() if name.lower() == "diagnostic-code")
     return str(policy.default.header_fetch_parse("Diagnostic-Code", decoded(next(found, ""))))
 
 
 def _recipient_in(part: Message) -> str | None:
-    """The address to which the e-mail was sent. ``Final-Recipient`` can be another one, to which it was forwarded."""
+    """Return the address that the bounced e-mail was sent to, or None if the part has none.
+
+    ``Original-Recipient`` is preferred, because ``Final-Recipient`` may be a forwarding address.
+    """
     for header in ("Original-Recipient", "Final-Recipient"):
         kind, _, address = str(part[header] or "").partition(";")
         if kind.strip().lower() == "rfc822" and "@" in address:

@@ -1,4 +1,4 @@
-"""The layout of every e-mail: text and HTML, in Chinese and in English (RFC 5322)."""
+"""Rendering of e-mails as plain text and HTML, in Chinese and English (RFC 5322)."""
 
 import base64
 import textwrap
@@ -26,7 +26,11 @@ _HTML = """<!doctype html>
 
 
 class MailingList(NamedTuple):
-    """What a recipient can leave. ``name``: one label (RFC 2919). ``leave``: the URL that ends it at once (RFC 8058)."""
+    """A mailing list that a recipient can unsubscribe from.
+
+    ``name`` is a single label for the ``List-Id`` header (RFC 2919). ``leave`` is the one-click unsubscribe URL (RFC
+    8058).
+    """
 
     name: str
     leave: str
@@ -41,11 +45,13 @@ def email_about(
     checkpoint: str | None = None,
     part_of: MailingList | None = None,
 ) -> bytes:
-    """The e-mail about ``notice`` to all its addressees, without the headers for one of them.
+    """Render the e-mail for a notice, without the recipient-specific headers.
 
-    ``link``: the URL of the notice. An e-mail about a case has only title, number, day and link, because others may read it.
-    The day on which it was issued is in the text, because the e-mail can leave a week later.
-    ``unit``: for which unit it is, if the address belongs to several. ``checkpoint``: of the public log, for programs.
+    An e-mail about a case contains only the title, number, date and link, because other people may read it. The issue
+    date is part of the text, because the e-mail may be sent up to a week later.
+
+    ``link`` is the URL of the notice. ``unit`` names the member, for an address that several members share.
+    ``checkpoint`` is a checkpoint of the public log, added as a machine-readable header.
     """
     issued_on = civil_day(notice.issued_at, zone)
     email = laid_out(
@@ -68,9 +74,10 @@ def laid_out(
     *,
     part_of: MailingList | None = None,
 ) -> bytes:
-    """An e-mail with a title and a text in each language, and a ``link`` at its end, without the headers for one recipient.
+    """Render a text and HTML e-mail, without the recipient-specific headers.
 
-    The link that leaves ``part_of`` stands in the text, because many mail programs do not show its header.
+    ``parts`` holds a title and a body for each language, and ``link`` follows them. The unsubscribe link of the mailing
+    list ``part_of`` also appears in the text, because many e-mail clients do not show its header.
     """
     email = EmailMessage(policy=ANY_SERVER)
     title = " ".join(filter(None, (number, parts[0][0]))) + (f"（{unit}）" if unit else "")
@@ -88,10 +95,11 @@ def laid_out(
 
 
 def addressed(email: bytes, recipient: str, message_id: str, part_of: MailingList | None) -> bytes:
-    """``email`` with the headers for one recipient, whose address is as in ``shared.kernel.addresses``.
+    """Prepend the recipient-specific headers to a rendered e-mail.
 
-    ``message_id`` is the same for all attempts, so that mail programs show a repeated message once. ``part_of``: None if the
-    recipient cannot unsubscribe. The mailer adds the date.
+    ``recipient`` must be a valid address as defined in ``shared.kernel.addresses``. ``message_id`` is the same for all
+    attempts, so that e-mail clients show a duplicate only once. ``part_of`` is None if the recipient cannot
+    unsubscribe. The mailer adds the ``Date`` header.
     """
     headers = f"To: {recipient}\r\nMessage-ID: <{message_id}>\r\n"
     if part_of is not None:
@@ -102,13 +110,20 @@ def addressed(email: bytes, recipient: str, message_id: str, part_of: MailingLis
 
 
 def _subject(title: str) -> bytes:
-    """The header ``Subject``. ``EmailMessage`` can lose spaces in a long one, and some versions of Python join encoded words."""
+    """Encode the ``Subject`` header.
+
+    ``EmailMessage`` is not used for it because it can drop spaces in a long subject, and some Python versions join
+    encoded words.
+    """
     header = Header(" ".join(title.split()), header_name="Subject", maxlinelen=WIDTH)
     return b"Subject: %s\r\n" % header.encode(linesep="\r\n").encode("ascii")
 
 
 def _signature_in_html(sender: Sender) -> str:
-    """The seal is a link and no attachment, because thousands of members get the same e-mail."""
+    """Render the association's signature as HTML.
+
+    The emblem is linked instead of attached, because thousands of members get the same e-mail.
+    """
     url = sender.association.seal_url(sender.public_url)
     lines = [f'<img src="{escape(url)}" alt="" height="64">'] if url else []
     lines += map(escape, sender.association.signature)
@@ -116,7 +131,7 @@ def _signature_in_html(sender: Sender) -> str:
 
 
 def _parts(notice: Notice) -> Iterator[tuple[str, str]]:
-    """Title and body in each language."""
+    """Yield the notice's title and body in each language."""
     body = Wording("", "") if notice.category is NoticeCategory.CASE else notice.body
     due = deadline_of(notice)
     if not notice.title.en:
@@ -127,7 +142,10 @@ def _parts(notice: Notice) -> Iterator[tuple[str, str]]:
 
 
 def deadline_of(notice: Notice) -> Text:
-    """The sentence with the last day to acknowledge a notice or to reply to it. Empty if there is none."""
+    """Return the sentence that states the deadline for acknowledging or replying to a notice.
+
+    The text is empty if the notice has no deadline or is about a case.
+    """
     if notice.acknowledge_by is None or notice.category is NoticeCategory.CASE:
         return Text("", "")
     day = notice.acknowledge_by.on

@@ -1,6 +1,7 @@
-"""When the contact address of a member counts as dead, although no mail server gave a code for it.
+"""Rules for deciding that a member's contact address is dead when no mail server returned a status code that says so.
 
-Large providers give none. They also use the same words for senders that they do not trust, so one answer proves nothing.
+Large providers return no such code. They also send the same text to senders they do not trust, so a single rejection
+proves nothing.
 """
 
 from dataclasses import dataclass, replace
@@ -10,17 +11,19 @@ from zoneinfo import ZoneInfo
 from shared.kernel.terms import civil_day
 
 RETURN_TIME = timedelta(hours=4)
-"""By then, servers have returned what others refuse, even if these ask them to come again first. An e-mail that was taken
-earlier has arrived.
+"""Time within which a rejected e-mail bounces, even if the receiving server first defers it.
+
+An e-mail that was accepted longer ago than this and has not bounced counts as delivered.
 """
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class MissingContact:
-    """A contact address that does not exist, as mail servers say. Its times are machine time.
+    """A member's contact e-mail address that mail servers have reported as nonexistent.
 
-    ``since``: the first such answer after which no e-mail arrived. ``latest_at``: the last one. ``told_at``: when the
-    registrars heard of it.
+    ``since`` is the time of the first such rejection after the last delivered e-mail, and ``latest_at`` that of the
+    most recent one. ``told_at`` is when the registrars were notified. All are machine time, not the time of the test
+    clock.
     """
 
     endpoint_id: str
@@ -30,16 +33,22 @@ class MissingContact:
     told_at: datetime | None = None
 
     def said_again(self, url: str, at: datetime, arrived_at: datetime | None) -> "MissingContact":
-        """After another such answer about ``url``. ``arrived_at``: when the latest e-mail was taken that had time to come back."""
+        """Return the record updated for another "no such address" rejection of ``url``.
+
+        The record starts over if the address has changed or an e-mail was delivered since the last rejection.
+        ``arrived_at`` is when a server accepted the most recent e-mail that has had time to bounce.
+        """
         has_worked = arrived_at is not None and arrived_at > self.latest_at
         if url != self.url or has_worked:
             return MissingContact(endpoint_id=self.endpoint_id, url=url, since=at, latest_at=at)
         return replace(self, latest_at=at)
 
     def is_dead(self, now: datetime, zone: ZoneInfo, *, others: int, reached: int) -> bool:
-        """Whether the answers came on different days, while the provider takes e-mail from us.
+        """Check whether the address is dead: it was rejected on different days, while its provider accepts our other
+        e-mail.
 
-        ``others``: the number of members with another address there. ``reached``: how many of them e-mail reaches.
+        ``others`` is the number of members with another address at the same provider, and ``reached`` is how many of
+        them receive e-mail.
         """
         is_repeated = civil_day(self.latest_at, zone) > civil_day(self.since, zone)
         takes_email = reached > 0 or others == 0

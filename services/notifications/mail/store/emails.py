@@ -1,4 +1,4 @@
-"""The letter box: the one queue of e-mail to people."""
+"""Queries for the queue of e-mails to individuals (the ``letters`` table)."""
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
@@ -28,13 +28,16 @@ from shared.db.wakeups import Topic
 from shared.kernel.actor import Subject
 
 ENDED = "end_"
-"""What the ids of letters about ended mandates begin with. The id of the mandate follows."""
+"""Prefix of the id of an e-mail about an ended mandate. The mandate's id follows it."""
 
 LEASE = timedelta(minutes=5)
-"""Longer than an attempt. If its process dies, another one tries again after this time."""
+"""Duration of the lease on a queued e-mail, which is longer than a send attempt takes.
+
+If the sending process dies, another process retries after this time.
+"""
 
 AHEAD = timedelta(days=1)
-"""An urgent letter counts as due for this long, so that it passes the thousands about a circular."""
+"""How far an urgent e-mail's due time is backdated, so that it overtakes the thousands queued for a circular."""
 
 
 _left = mandate_emails.c
@@ -43,7 +46,7 @@ _HAS_ARRIVED = exists().where(roster_mandates.c.representative_id == _left.repre
 
 @dataclass(frozen=True, slots=True)
 class Contact:
-    """The contact address of a member, as a ``mailto:`` URL."""
+    """A member's contact address as a ``mailto:`` URL, with the member's names."""
 
     member_id: str
     url: str
@@ -52,7 +55,7 @@ class Contact:
 
 
 async def contacts_of(tx: Transaction, member_ids: Iterable[str]) -> list[Contact]:
-    """The contact addresses of these members that get e-mail now, as URLs, with the names of each."""
+    """Return the active contact e-mail addresses of these members, with the members' names."""
     return from_rows(
         Contact,
         await tx.rows(
@@ -69,7 +72,7 @@ async def contacts_of(tx: Transaction, member_ids: Iterable[str]) -> list[Contac
 
 
 async def contact_urls(tx: Transaction, member_id: str) -> list[str]:
-    """The contact address of a member, as a URL, also while it gets no e-mail."""
+    """Return a member's contact address as a list of at most one ``mailto:`` URL, even if the address is disabled."""
     rows = await tx.rows(
         "SELECT url FROM webhook_endpoints WHERE member_id = :id AND url LIKE 'mailto:%'",
         id=member_id,
@@ -86,7 +89,11 @@ async def add_email(
     due_at: datetime,
     **whose: object,
 ) -> None:
-    """Write to ``address`` from ``due_at`` on, unless it is empty or there is a letter with this ``id``. ``whose``: further columns."""
+    """Queue an e-mail to be sent from ``due_at`` on.
+
+    Do nothing if ``address`` is empty or an e-mail with this ``id`` already exists. Extra keyword arguments set further
+    columns of the row.
+    """
     if address and await tx.value("SELECT id FROM letters WHERE id = :id", id=id) is None:
         row = {"id": id, "address": address, "texts": texts, "link": link, "due_at": due_at}
         await tx.add(letters, row | whose)
@@ -105,12 +112,14 @@ _FORGET = delete(letters).where(
 
 
 async def forget_ended_mandates(tx: Transaction, member_id: str, subject: Subject) -> None:
-    """Do not tell a person of the end of a mandate, because the person acts for the member again."""
+    """Delete the unsent e-mails that tell a person that a mandate has ended, when the person represents the member
+    again.
+    """
     await tx.run(_FORGET, member_id=member_id, subject=subject)
 
 
 async def forget(tx: Transaction, id: str) -> None:
-    """Delete a letter that must not be sent."""
+    """Delete a queued e-mail that must not be sent."""
     await tx.run("DELETE FROM letters WHERE id = :id", id=id)
 
 
@@ -120,7 +129,7 @@ _FORGET_MORNINGS = delete(letters).where(
 
 
 async def forget_mornings(tx: Transaction, officer: Subject) -> None:
-    """Delete the letters that still wait for an officer."""
+    """Delete an officer's unsent morning e-mails."""
     await tx.run(_FORGET_MORNINGS, officer=officer)
 
 
@@ -138,12 +147,15 @@ _MOVE_CALLS = update(letters).where(_IS_CALL).values(address=bindparam("new", ty
 
 
 async def redirect_calls(tx: Transaction, old: str, new: str | None) -> None:
-    """Send the letters that still call an officer or a person from outside to work to the address ``new``, or not at all."""
+    """Redirect the unsent work notifications for an officer or an external reviewer from address ``old`` to ``new``.
+
+    If ``new`` is None, the e-mails are deleted.
+    """
     await tx.run(_FORGET_CALLS if new is None else _MOVE_CALLS, old=old.lower(), new=new)
 
 
 async def has_failed(tx: Transaction, member_id: str | None, representative_id: str) -> bool:
-    """True if a letter to the holder of this mandate was given up, or came back."""
+    """Check whether an e-mail to this representative has permanently failed or bounced."""
     found = await tx.value(
         """
         SELECT EXISTS (
@@ -159,7 +171,7 @@ async def has_failed(tx: Transaction, member_id: str | None, representative_id: 
 
 
 async def has_last_email(tx: Transaction, notice_id: str, member_id: str, address: str) -> bool:
-    """True if a notice goes to ``address`` as the last contact address of a unit that has left."""
+    """Check whether a notice was already queued for ``address`` as the last contact address of a former member."""
     found = await tx.value(
         """
         SELECT id FROM letters
@@ -174,7 +186,9 @@ async def has_last_email(tx: Transaction, notice_id: str, member_id: str, addres
 
 
 async def is_left_over(tx: Transaction, representative_id: str) -> bool:
-    """True if an earlier release has queued the e-mail about this mandate."""
+    """Check whether an earlier release has queued the e-mail about this mandate in the legacy ``mandate_emails``
+    table.
+    """
     found = await tx.value(
         "SELECT representative_id FROM mandate_emails WHERE representative_id = :id",
         id=representative_id,
@@ -188,11 +202,14 @@ _TAKE_LEFT_OVER = (
     .values(due_at=null())
     .returning(_left.representative_id)
 )
-"""Takes only what is due, so nothing that a process of an earlier release has leased and may be sending."""
+"""Statement that claims the due rows of the legacy e-mail queue.
+
+Rows that are not due are skipped, because a process of an earlier release may have leased them and be sending them.
+"""
 
 
 async def take_left_over(tx: Transaction) -> list[str]:
-    """Take the e-mail that is due out of the queue of earlier releases. Returns the ids of its mandates."""
+    """Claim the due e-mails in the legacy queue of earlier releases, and return the ids of their mandates."""
     return [row.representative_id for row in await tx.rows(_TAKE_LEFT_OVER)]
 
 
@@ -200,14 +217,14 @@ _NEXT_LEFT_OVER = select(func.min(_left.due_at)).where(_left.due_at > NOW, _HAS_
 
 
 async def next_left_over_at(tx: Transaction) -> datetime | None:
-    """When the next e-mail in that queue is due. None if there is none."""
+    """Return when the next e-mail in the legacy queue of earlier releases is due, or None if there is none."""
     due_at: datetime | None = await tx.value(_NEXT_LEFT_OVER)
     return due_at
 
 
 @dataclass(frozen=True, slots=True)
 class QueuedEmail:
-    """An e-mail to one person. It has its own ``texts``, or those of the notice ``notice_id``."""
+    """A queued e-mail to one person. Its content is either ``texts`` or the text of the notice ``notice_id``."""
 
     id: str
     address: str
@@ -238,17 +255,21 @@ _TAKE = (
 
 
 async def take_email(tx: Transaction) -> QueuedEmail | None:
-    """Lease the letter that has been due longest. None if none is due."""
+    """Lease and return the queued e-mail that has been due the longest, or None if no e-mail is due."""
     return from_optional_row(QueuedEmail, await tx.row(_TAKE, until=tx.now + LEASE))
 
 
 async def put_back(tx: Transaction, id: str) -> None:
-    """Undo ``take_email``."""
+    """Return a leased e-mail to the queue without counting the attempt."""
     await tx.run("UPDATE letters SET attempts = attempts - 1, due_at = :now WHERE id = :id", id=id)
 
 
 async def settle(tx: Transaction, id: str, next_at: datetime | None, response: str | None) -> None:
-    """Record the result of an attempt. ``next_at``: the time of the next one. ``response``: why it failed."""
+    """Record the result of an attempt to send a queued e-mail.
+
+    ``next_at`` is the time of the retry, or None if there is no retry. ``response`` is the reason for the failure, or
+    None on success.
+    """
     await tx.run(
         """
         UPDATE letters SET due_at = :next_at, refusal = :response, settled_at = :settled_at WHERE id = :id
@@ -273,12 +294,12 @@ _SENT_TO = (
 
 
 async def sent_to(tx: Transaction, address: str) -> list[QueuedEmail]:
-    """The letters that a server took for ``address``, locked."""
+    """Lock and return the e-mails to ``address`` that the mail server has accepted."""
     return from_rows(QueuedEmail, await tx.rows(_SENT_TO, address=address.lower()))
 
 
 async def delete_old_emails(tx: Transaction, kept: timedelta) -> int:
-    """Delete the letters whose last attempt was longer ago than ``kept``. Returns their number."""
+    """Delete the e-mails whose final attempt is older than the retention period ``kept``, and return their number."""
     deleted = await tx.rows(
         "DELETE FROM letters WHERE settled_at < :before RETURNING id", before=tx.now - kept
     )
@@ -286,13 +307,16 @@ async def delete_old_emails(tx: Transaction, kept: timedelta) -> int:
 
 
 async def next_email_at(tx: Transaction) -> datetime | None:
-    """When the next letter is due. None if there is none."""
+    """Return when the next queued e-mail becomes due, or None if there is none."""
     due_at: datetime | None = await tx.value("SELECT min(due_at) FROM letters WHERE due_at > :now")
     return due_at
 
 
 async def next_email_stop(tx: Transaction) -> datetime | None:
-    """The same for the test clock. While the mailbox is down, retries never end, so it stops only for first attempts."""
+    """Return the next due time of a queued e-mail at which the test clock should stop, or None.
+
+    While the mailbox is down, retries never end, so only first attempts count.
+    """
     due_at: datetime | None = await tx.value(
         """
         SELECT min(due_at) FROM letters

@@ -1,4 +1,4 @@
-"""The contact addresses of units that have left."""
+"""Queries for the last contact addresses of former members."""
 
 from collections.abc import Sequence
 
@@ -14,7 +14,7 @@ from shared.kernel.actor import Issuer
 
 
 async def left_among(db: Reader, units: Sequence[str]) -> list[str]:
-    """Those of ``units`` that were members, and are none now."""
+    """Return the ids in ``units`` that belong to former members."""
     rows = await db.rows(
         """
         SELECT member_id FROM roster_periods WHERE member_id = ANY (:units)
@@ -42,7 +42,11 @@ _ADDRESSES = (
 async def addresses_for(
     db: Reader, notice_id: str, units: Sequence[str], issuer: Issuer | None
 ) -> dict[str, str | None]:
-    """The last address of each of ``units`` that has one. None if the notice ``is_for_others`` than the person who reads it."""
+    """Return the last contact address of each former member in ``units`` that has one, by member id.
+
+    The value is None if the address must not get the notice: it belongs to a representative whose mandate does not
+    cover the notice, and a colleague gets the notice instead (see ``is_for_others``).
+    """
     known_as = issuer and issuer.known_as
     rows = await db.rows(_ADDRESSES, notice_id=notice_id, units=list(units), issuer=known_as)
     return {row.member_id: None if row.is_barred else row.url.removeprefix(MAILTO) for row in rows}

@@ -1,4 +1,4 @@
-"""Contact addresses that do not exist, as mail servers say, and what the registrars know of them."""
+"""Queries for contact addresses that mail servers report as nonexistent, and whether the registrars were notified."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -20,13 +20,17 @@ _LOCK = (
 
 
 async def lock_missing(tx: Transaction, endpoint_id: str) -> MissingContact | None:
-    """What is known about the contact address, locked. None if no server has said that it does not exist."""
+    """Lock and return the rejection record of a contact address, or None if no server has reported it as
+    nonexistent.
+    """
     row = await tx.row(_LOCK, endpoint_id=endpoint_id)
     return None if row is None else from_row(MissingContact, row)
 
 
 async def taken_at(tx: Transaction, endpoint_id: str, before: datetime) -> datetime | None:
-    """When a server took the latest e-mail to the contact address that was sent ``before``."""
+    """Return when the last accepted e-mail to a contact address was sent, considering only attempts before
+    ``before``.
+    """
     taken: datetime | None = await tx.value(
         """
         SELECT max(a.started_at) FROM webhook_attempts a JOIN webhook_deliveries d ON d.id = a.delivery_id
@@ -39,15 +43,16 @@ async def taken_at(tx: Transaction, endpoint_id: str, before: datetime) -> datet
 
 
 async def save_missing(tx: Transaction, contact: MissingContact) -> None:
-    """Save what servers said about a contact address."""
+    """Insert or update the rejection record of a contact address."""
     await tx.save(missing_contacts, to_row(missing_contacts, contact))
 
 
 @dataclass(frozen=True, slots=True)
 class SuspectContact:
-    """A contact address that may be dead. ``is_disabled``: a server gave the code for that.
+    """A member's contact e-mail address that may be dead.
 
-    ``others``, ``reached``: see ``MissingContact.is_dead``.
+    ``is_disabled`` is true if a status code proved that the address does not exist. See ``MissingContact.is_dead`` for
+    ``others`` and ``reached``.
     """
 
     contact: MissingContact
@@ -60,8 +65,8 @@ class SuspectContact:
 
 
 async def untold(tx: Transaction) -> list[SuspectContact]:
-    """The contact addresses that may be dead, and of which the registrars have not heard."""
-    # An address that is disabled without a refusal was disabled by the first release, which did not record why.
+    """Return the contact addresses that may be dead and have not been reported to the registrars."""
+    # A disabled address without a stored rejection was disabled by the first release, which did not record the reason.
     rows = await tx.rows("""
         SELECT e.id AS endpoint_id, e.member_id, e.url, e.status = 'disabled' AS is_disabled,
                coalesce(m.since, e.updated_at) AS since, coalesce(m.latest_at, e.updated_at) AS latest_at,
@@ -88,7 +93,7 @@ async def untold(tx: Transaction) -> list[SuspectContact]:
 
 
 async def note_told(tx: Transaction, contact: MissingContact) -> bool:
-    """Record that the registrars hear of a contact address. Returns False if they have heard of it."""
+    """Mark a dead contact address as reported to the registrars. Return False if it was already reported."""
     noted = await tx.value(
         """
         INSERT INTO missing_contacts AS m (endpoint_id, url, since, latest_at, told_at)
@@ -104,7 +109,9 @@ async def note_told(tx: Transaction, contact: MissingContact) -> bool:
 
 
 async def forget_missing(tx: Transaction, endpoint_ids: Sequence[str]) -> None:
-    """Forget what servers said about these addresses, so that the registrars hear of it if they say it again."""
+    """Delete the rejection records of these contact addresses, so that new rejections are reported to the registrars
+    again.
+    """
     await tx.run(
         "DELETE FROM missing_contacts WHERE endpoint_id = ANY (:ids)", ids=list(endpoint_ids)
     )

@@ -1,4 +1,4 @@
-"""The letters with which representatives get the notices that their mandates cover."""
+"""Queries for e-mailing notices to the representatives whose mandates cover them."""
 
 from datetime import datetime
 from functools import cache
@@ -47,9 +47,10 @@ def _readers(audience: AudienceKind) -> Select[Any]:
 
 
 async def add_emails(tx: Transaction, notice_id: str, issuer: Issuer, due_at: datetime) -> None:
-    """Write to the people whose mandates cover a notice.
+    """Queue an e-mail about a notice for each representative whose mandate covers the notice.
 
-    A letter gets its text from the notice when it leaves. It has the titles for an earlier release, which cannot do that.
+    The text is loaded from the notice at send time. The titles are stored too, for earlier releases that cannot do
+    that.
     """
     notice = await read_notice(tx, notice_id)
     about = {
@@ -95,6 +96,6 @@ _AS_CONTACT = (
 
 
 async def gets_it_as_contact(tx: Transaction, notice_id: str, member_id: str, address: str) -> bool:
-    """True if a notice has gone to ``address``, or is about to, because that is the contact address of the member."""
+    """Check whether a notice was sent, or is about to be sent, to ``address`` as the member's contact address."""
     asked = {"notice_id": notice_id, "member_id": member_id, "url": MAILTO + address.lower()}
     return await tx.value(_AS_CONTACT, **asked) is not None

@@ -1,7 +1,8 @@
-"""The circuit breaker for e-mail (RFC 5321, 4.5.4.1), and the alarm that goes with it.
+"""The circuit breaker for outgoing e-mail (RFC 5321, section 4.5.4.1) and the related mailbox alarm.
 
-It opens when our own mailbox refuses a notice. One e-mail at a time then probes the server, and the others wait. Its state is in
-the database, so all processes share it. Sign-in only raises the alarm, because anybody can type an address there.
+The breaker opens when the association's own mail server rejects a notice. One e-mail at a time then probes the server
+while the others wait. The state is stored in the database, so all processes share it. A failed sign-in e-mail only
+raises the alarm, because anyone can submit an address on the sign-in page.
 """
 
 from dataclasses import replace
@@ -18,7 +19,11 @@ log = get_logger(__name__)
 
 
 async def judged(database: Database, answer: Answer, recipient: str) -> Answer:
-    """Open or close the breaker after an attempt. Returns ``answer``, with a mailbox fault if counting has shown one."""
+    """Open or close the circuit breaker according to the result of a send attempt, and return the result.
+
+    If the server has rejected e-mails to too many different recipients, the returned result is marked as a mailbox
+    failure.
+    """
     try:
         async with database.begin() as tx:
             return await _judged(tx, answer, recipient)
@@ -41,9 +46,10 @@ async def _judged(tx: Transaction, answer: Answer, recipient: str) -> Answer:
 
 
 async def watch_mailbox(database: Database, mailer: Mailer, sender: str) -> int:
-    """End the alarm if the server lets us sign in. Returns 0.
+    """Clear the mailbox alarm if the mail server accepts our login again. Always return 0, as a timer's item count.
 
-    A limit shows only with a whole e-mail, so that alarm lasts a day. One for refused content lasts until an e-mail is delivered.
+    A sending limit only shows when a complete e-mail is sent, so that alarm lasts a day. An alarm for rejected content
+    lasts until an e-mail is delivered.
     """
     async with database.read() as db:
         known = await mailbox.find_fault(db)

@@ -1,4 +1,4 @@
-"""Send the letters, which are all e-mail to people, and act on those that do not arrive."""
+"""Sending of queued e-mails to individuals, and handling of failures and bounces."""
 
 import random
 from collections.abc import Mapping, Sequence
@@ -44,18 +44,23 @@ from shared.kernel.association import Sender
 
 
 async def tell_of_unreached(tx: Transaction, units: Sequence[str]) -> None:
-    """Tell the registrars that no e-mail brings news to ``units``, unless they are members again."""
+    """Notify the registrars that these former members cannot be reached by e-mail. Units that have rejoined are
+    skipped.
+    """
     left = await last_contacts.left_among(tx, units)
     for unit, names in (await names_of(tx, left)).items():
         await tx.publish(FormerUnitUnreachable(member_id=unit, **names))
 
 
 OF_APPLICATIONS = "/v1/applications/"
-"""What the links in letters to applicants begin with."""
+"""Prefix of the links in e-mails to membership applicants."""
 
 
 class EmailQueue:
-    """Sends letters one after the other. So they take one connection, and delay no e-mail to contact addresses."""
+    """Sends the queued e-mails to individuals one at a time.
+
+    This uses a single connection and so does not delay e-mail to members' contact addresses.
+    """
 
     def __init__(self, mailer: Mailer, keyring: Keyring, sender: str, public_url: str) -> None:
         self._mailer = mailer
@@ -64,7 +69,9 @@ class EmailQueue:
         self._url = public_url.rstrip("/")
 
     async def send(self, database: Database) -> int:
-        """Send the letters that are due. Stops if our own mailbox is at fault."""
+        """Send the e-mails that are due and return how many were processed. Stop if the association's own mailbox
+        fails.
+        """
         count = 0
         while await self._send_next(database):
             count += 1
@@ -87,7 +94,7 @@ class EmailQueue:
         return answer.mailbox_fault is None
 
     async def _email_of(self, tx: Transaction, taken: QueuedEmail) -> bytes | None:
-        """The e-mail of a letter. None if its addressee must not get it any more."""
+        """Render a queued e-mail, or return None if the recipient must not receive it any more."""
         if taken.notice_id is not None and taken.representative_id is not None:
             return await self._notice_in(tx, taken)
         part_of = None
@@ -105,9 +112,11 @@ class EmailQueue:
         return self._addressed(email, taken, part_of)
 
     async def _notice_in(self, tx: Transaction, taken: QueuedEmail) -> bytes | None:
-        """The e-mail about a notice, if the person can still read it, and does not get it as the contact address.
+        """Render the queued e-mail that delivers a notice to a representative.
 
-        Both are asked this late, because a letter can wait for a week. The subject names the unit, because a person can act for several.
+        Return None if the representative may not read the notice any more, or already receives it as the member's
+        contact address. Both are checked at send time, because an e-mail can stay queued for a week. The subject names
+        the unit, because a person can represent several units.
         """
         id, member_id, notice_id = taken.representative_id, taken.member_id, taken.notice_id
         if id is None or member_id is None or notice_id is None:
@@ -164,7 +173,10 @@ async def _record(tx: Transaction, taken: QueuedEmail, answer: Answer) -> None:
 
 
 async def take_returned_emails(tx: Transaction, returned: Mapping[str, str]) -> None:
-    """Record that letters to these addresses came back, with the words of the mail server, because they do not exist."""
+    """Record bounces for the sent e-mails to nonexistent addresses.
+
+    ``returned`` maps each address to the mail server's response.
+    """
     for address, response in returned.items():
         for sent in await emails.sent_to(tx, address):
             await _tell_registrars(tx, sent)
@@ -174,7 +186,10 @@ async def take_returned_emails(tx: Transaction, returned: Mapping[str, str]) -> 
 
 
 async def _tell_registrars(tx: Transaction, failed: QueuedEmail) -> None:
-    """Tell the registrars that no e-mail reaches an applicant, a unit that has left, or a representative: once for all letters to one mandate."""
+    """Notify the registrars that an applicant, a former member or a representative cannot be reached by e-mail.
+
+    A representative is reported only once per mandate, however many e-mails fail.
+    """
     if failed.link.startswith(OF_APPLICATIONS):
         application_id = failed.link.removeprefix(OF_APPLICATIONS)
         await tx.publish(ApplicantUnreachable(application_id=application_id))
@@ -198,6 +213,6 @@ async def _tell_registrars(tx: Transaction, failed: QueuedEmail) -> None:
 
 
 def _next_try_at(answer: Answer, attempts: int, now: datetime) -> datetime | None:
-    """When to write again after a failed attempt. None if the address does not exist, or did not take it in all attempts."""
+    """Return when to retry a failed e-mail, or None if the address does not exist or all attempts are used up."""
     pause = pause_after(answer, attempts, now=now, lot=random.uniform(-1, 1))
     return None if pause is None else now + pause

@@ -1,4 +1,4 @@
-"""Write letters: e-mail to people, such as applicants, representatives and officers."""
+"""Queuing of e-mails to individuals, such as applicants, representatives and officers."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict
@@ -12,7 +12,6 @@ from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 
 HOME = "/v1/"
-"""The link to the home page."""
 
 
 async def write_email(
@@ -23,9 +22,9 @@ async def write_email(
     link: str,
     wait: timedelta = timedelta(0),
 ) -> None:
-    """Send a title and a text in each language to ``address``, in office hours. A repeated ``id`` sends nothing.
+    """Queue an e-mail to be sent during office hours, no earlier than ``wait`` from now.
 
-    ``wait``: not before this time has passed.
+    ``texts`` holds a title and a body for each language. An ``id`` that was already queued is ignored.
     """
     rulebook = await rulebook_in_force(tx)
     due_at = rulebook.office_time(tx.now + wait, tx.zone)
@@ -40,14 +39,20 @@ async def write_at_once(
     link: str,
     **whose: object,
 ) -> None:
-    """The same at any hour, and before the letters that wait. ``whose``: see ``add_email``."""
+    """Queue an e-mail to be sent immediately, even outside office hours, ahead of the other queued e-mails.
+
+    Extra keyword arguments are passed to ``add_email``.
+    """
     await emails.add_email(tx, id, address, texts, link, tx.now - emails.AHEAD, **whose)
 
 
 async def write_to_former_addresses(
     tx: Transaction, contacts: Mapping[str, str], sender: str
 ) -> None:
-    """Tell the present contact addresses of members that others take their place. Call it before these are saved."""
+    """E-mail members' current contact addresses to say that they are being replaced.
+
+    ``contacts`` maps member ids to the new addresses. Call this before the new addresses are saved.
+    """
     for number, row in enumerate(await emails.contacts_of(tx, contacts)):
         if row.url != MAILTO + contacts[row.member_id]:
             fields = {**asdict(row), "contact": parseaddr(sender)[1]}

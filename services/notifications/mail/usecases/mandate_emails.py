@@ -1,4 +1,7 @@
-"""Tell people that their mandates have begun or ended, if they sign in with their e-mail address."""
+"""E-mails that tell representatives that their mandate has begun or ended.
+
+They are sent only to representatives who sign in with their e-mail address.
+"""
 
 from collections.abc import Sequence
 from dataclasses import asdict
@@ -17,16 +20,22 @@ from shared.kernel.actor import Issuer, Subject
 from shared.kernel.errors import NotFound
 
 NEWS = timedelta(days=3)
-"""Changes can be late by this much. Older ones come from a replay of the register to an empty database."""
+"""Maximum age of a register change that still triggers an e-mail.
+
+Changes can arrive this late. Older ones come from replaying the register into an empty database.
+"""
 
 NEW_MANDATE = timedelta(minutes=10)
-"""A mandate can end because another one replaces it, which arrives a moment later."""
+"""Delay before the e-mail about an ended mandate is sent, in case a replacement mandate arrives a moment later."""
 
 
 async def write_to_representatives(
     tx: Transaction, changes: Sequence[RegisterChange], issuer: Issuer, sender: str
 ) -> None:
-    """Write to the people whose mandates began or ended with these ``changes``, which the roster has."""
+    """E-mail the representatives whose mandates began or ended with ``changes``.
+
+    The changes must already have been applied to the roster.
+    """
     news = [change for change in changes if tx.now - change.recorded_at <= NEWS]
     given = {c.representative_id: c for c in news if isinstance(c, RepresentativeAppointed)}
     for change in news:
@@ -43,7 +52,7 @@ async def write_to_representatives(
 async def write_of_end(
     tx: Transaction, representative_id: str, issuer: Issuer, sender: str
 ) -> None:
-    """Tell a person that a mandate has ended."""
+    """Queue the e-mail that tells a representative that their mandate has ended."""
     mandate = await find_mandate(tx, representative_id)
     if mandate and not mandate.is_machine and (address := issuer.address_of(mandate.subject)):
         texts = email_parts(MANDATE_ENDED, tx.zone, _fields(mandate, sender))
@@ -52,7 +61,7 @@ async def write_of_end(
 
 
 async def take_over_mandate_emails(tx: Transaction, sender: str) -> int:
-    """Make letters of the e-mail that an earlier release has left in its own queue. Returns their number."""
+    """Move the due e-mails from the legacy queue of earlier releases to the current queue, and return their number."""
     ids = await emails.take_left_over(tx)
     for id in ids:
         await _write_of_beginning(tx, id, sender)

@@ -1,4 +1,4 @@
-"""Tell the registrars, once for each address, that no e-mail reaches the contact address of a member."""
+"""Detection of members' dead contact addresses. Each address is reported to the registrars once."""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -13,7 +13,10 @@ from shared.kernel.terms import civil_day
 
 
 async def note_missing(tx: Transaction, urls: Mapping[str, str]) -> None:
-    """Record that mail servers said just now that contact addresses do not exist. ``urls``: by endpoint id."""
+    """Record that mail servers have just rejected these contact addresses as nonexistent.
+
+    ``urls`` maps endpoint ids to ``mailto:`` URLs.
+    """
     at = await machine_now(tx)
     for endpoint_id, url in sorted(urls.items()):
         known = await missing_contacts.lock_missing(tx, endpoint_id)
@@ -26,7 +29,7 @@ async def note_missing(tx: Transaction, urls: Mapping[str, str]) -> None:
 
 
 async def tell_of_missing_contacts(tx: Transaction) -> int:
-    """Tell the registrars of the contact addresses that are dead. Returns their number."""
+    """Notify the registrars of newly detected dead contact addresses, and return their number."""
     now, count = await machine_now(tx), 0
     for suspect in await missing_contacts.untold(tx):
         contact = replace(suspect.contact, told_at=now)

@@ -1,4 +1,4 @@
-"""Tell officers by e-mail, on the morning of a working day, that something waits for them."""
+"""The morning e-mail, sent on working days, that tells officers about unread notices in their inbox."""
 
 from datetime import datetime, timedelta
 
@@ -17,18 +17,19 @@ from shared.kernel.terms import start_of
 WITH_INBOX = TOKEN_ROLES - {Role.AUTHORITY, Role.OPERATOR}
 
 AFTER_NOTICES = timedelta(minutes=15)
-"""So much later than offices open, because the notices of the morning come first."""
+"""Delay between the start of office hours and the morning e-mail, so that the morning's notices are issued first."""
 
 
 async def write_to(tx: Transaction, actor: Actor, address: str) -> None:
-    """Write to an officer at ``address``, from the next working morning on."""
+    """Subscribe an officer to the morning e-mail at ``address``, starting on the next working day."""
     await officer_emails.set_address(tx, actor, address, await _next_morning(tx))
 
 
 async def follow_officer(tx: Transaction, event: OfficerChanged) -> None:
-    """Update the copy of an officer, and let the e-mail follow the roles and the address.
+    """Update the local copy of an officer, and adjust the morning e-mail subscription to the new roles and address.
 
-    It begins with the first role that has an inbox. So it stays off for an officer who has switched it off.
+    An officer is subscribed automatically only on getting a first role that has an inbox, so an officer who has
+    unsubscribed stays unsubscribed.
     """
     subject = Subject(event.subject_issuer, event.subject_sub)
     before = await copy_of(tx, subject)
@@ -37,7 +38,7 @@ async def follow_officer(tx: Transaction, event: OfficerChanged) -> None:
     if before is not None and before.account != after.account and is_mail_address(after.account):
         await officer_emails.move_address(tx, subject, before.account, after.account, morning)
         await emails.redirect_calls(tx, before.account, after.account)
-    if after.roles is None:  # the association's own provider does not say when they change
+    if after.roles is None:  # an external identity provider does not report role changes
         return
     if not after.roles and not after.only_case:
         await emails.redirect_calls(tx, after.account, None)
@@ -58,11 +59,14 @@ async def _next_morning(tx: Transaction) -> datetime:
 
 
 async def write_to_officers(tx: Transaction) -> int:
-    """Write to the officers for whom it is time, if they have news. Returns the number of those that were looked at."""
+    """Queue the morning e-mail for each officer who is due and has new unread notices.
+
+    Return the number of officers checked.
+    """
     due = await officer_emails.lock_due(tx)
     for row in due:
         if row.has_news:
-            await emails.forget_mornings(tx, row.subject)  # they all say the same
+            await emails.forget_mornings(tx, row.subject)  # all morning e-mails have the same text
             texts = email_parts(OFFICER_EMAIL, tx.zone, {})
             await write_at_once(tx, new_id("ltr"), row.address, texts, HOME, officer=row.subject)
         await officer_emails.note_looked(

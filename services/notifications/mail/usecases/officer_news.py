@@ -1,4 +1,7 @@
-"""All officers hear by e-mail when one comes, goes or is changed. The authority and operators have no inbox for a notice."""
+"""E-mails to officers about staff changes and 2FA changes, and e-mails to the supervising authority.
+
+These are sent as e-mail because the authority and operators have no inbox for notices.
+"""
 
 from services.notifications.mail.store.officer_emails import read_copies
 from services.notifications.mail.usecases.emails import HOME, write_at_once, write_email
@@ -13,7 +16,11 @@ from shared.kernel.roles import in_words
 
 
 async def write_of_officer(tx: Transaction, event: OfficerChanged) -> None:
-    """Write to the other officers, and to the person at the old and the new address. Call it before the copy is updated."""
+    """E-mail all officers that an officer was added, changed or removed.
+
+    The affected officer is e-mailed at both the old and the new address. Call this before the local copy of the officer
+    is updated.
+    """
     known = await read_copies(tx)
     before = next((one for one in known if one.id == event.officer_id), None)
     if event.changed_in is None or (before and before.version >= event.version):
@@ -24,7 +31,7 @@ async def write_of_officer(tx: Transaction, event: OfficerChanged) -> None:
     links = {one.account: "/v1/officers" for one in known if one.roles != []}
     if before and not is_new:
         links[before.account] = HOME
-    links[event.account] = HOME  # it has the case of a person from outside
+    links[event.account] = HOME  # the home page shows an external reviewer's case
     fields = {
         **dict(event),
         "roles": in_words(event.roles),
@@ -39,7 +46,10 @@ async def write_of_officer(tx: Transaction, event: OfficerChanged) -> None:
 
 
 async def write_of_code(tx: Transaction, officer_id: str, news: Announcement) -> None:
-    """Write at any hour to the officer in whose name somebody could sign in, and to those who have no inbox."""
+    """Immediately e-mail an alert about an officer's 2FA recovery codes or new authenticator app.
+
+    It goes to the affected officer, whose account could be misused, and to the officers who have no inbox.
+    """
     texts = list(zip(news.title, news.body, strict=True))
     for number, one in enumerate(await read_copies(tx)):
         has_no_inbox = one.roles and WITH_INBOX.isdisjoint(one.roles)
@@ -49,7 +59,7 @@ async def write_of_code(tx: Transaction, officer_id: str, news: Announcement) ->
 
 
 async def write_to_authority(tx: Transaction, news: Announcement) -> None:
-    """Write to each officer of the supervising authority, in office hours."""
+    """Queue an e-mail to each officer of the supervising authority, to be sent during office hours."""
     texts = list(zip(news.title, news.body, strict=True))
     for number, one in enumerate(await read_copies(tx)):
         if Role.AUTHORITY in (one.roles or ()) and is_mail_address(one.account):

@@ -1,4 +1,4 @@
-"""Record who changed what."""
+"""Add the ``acts`` table, the audit log of changes."""
 
 import sqlalchemy as sa
 from alembic import op

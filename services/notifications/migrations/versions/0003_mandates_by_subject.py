@@ -1,4 +1,4 @@
-"""Find the mandates of a person without knowing the member."""
+"""Index mandates by subject, so that a person's mandates can be found without the member id."""
 
 from alembic import op
 

@@ -1,4 +1,4 @@
-"""Add the columns for recovering webhooks, for receivers that fail, and for reminders to acknowledge a circular."""
+"""Add columns for webhook recovery, failing webhook receivers, and reminders to acknowledge a circular."""
 
 import sqlalchemy as sa
 from alembic import op

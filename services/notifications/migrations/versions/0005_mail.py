@@ -1,4 +1,4 @@
-"""Add e-mail to the contact addresses of members, muted categories, notices to officers, petitions, and own words for notices."""
+"""Add e-mail to members' contact addresses, muted categories, officer notices, petitions and custom notice wording."""
 
 import sqlalchemy as sa
 from alembic import op

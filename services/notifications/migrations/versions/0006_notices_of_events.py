@@ -1,4 +1,8 @@
-"""Let two notices have one number, because two events of another service can. Own numbers are unique by their counter."""
+"""Drop the unique constraint on notice numbers.
+
+Two events from another service can carry the same number. This service's own numbers are unique because they come from
+a counter.
+"""
 
 from alembic import op
 

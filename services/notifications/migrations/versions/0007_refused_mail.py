@@ -1,4 +1,4 @@
-"""Add what the mail server said about the latest e-mail to a contact address."""
+"""Add a column for the mail server's rejection of the latest e-mail to a contact address."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Count how many processes a message has ended."""
+"""Add a column that counts how many processes died while reading a queue message."""
 
 import sqlalchemy as sa
 from alembic import op

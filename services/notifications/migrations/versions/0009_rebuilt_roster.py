@@ -1,4 +1,4 @@
-"""Rebuild the roster beside the present one."""
+"""Add a flag for rebuilding the roster (the local copy of the member register) while the current one stays in use."""
 
 import sqlalchemy as sa
 from alembic import op

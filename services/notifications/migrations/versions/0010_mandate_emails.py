@@ -1,4 +1,4 @@
-"""Write to people who can act for a member."""
+"""Add the queue of e-mails to newly appointed representatives."""
 
 import sqlalchemy as sa
 from alembic import op

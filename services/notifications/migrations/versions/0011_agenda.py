@@ -1,4 +1,4 @@
-"""Calendar addresses, and e-mail to officers in the morning."""
+"""Add tables for calendar feed URLs and officers' morning e-mail."""
 
 import sqlalchemy as sa
 from alembic import op

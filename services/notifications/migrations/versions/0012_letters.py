@@ -1,4 +1,4 @@
-"""E-mail to people who act for no member yet."""
+"""Add the queue of e-mails to people who do not represent a member yet."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Files of circulars, the day of the one that another one corrects, and addresses that belong to several units."""
+"""Add circular attachments, the date of a corrected circular, and an index for addresses that several units share."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Names and titles in the form in which they are searched."""
+"""Add normalized search columns for names and titles."""
 
 from shared.db.migrations import create_searchable, drop_searchable
 

@@ -1,4 +1,4 @@
-"""Add the public log."""
+"""Add the tables of the public transparency log."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Add the contact addresses that do not exist, as mail servers say."""
+"""Add the table of contact addresses that mail servers report as nonexistent."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Mark the events that a release did not understand, so that one that knows their types can handle them."""
+"""Flag received events of unknown types, so that a later release that knows the types can handle them."""
 
 import sqlalchemy as sa
 from alembic import op
@@ -22,8 +22,10 @@ WHERE status = 'done' AND type IN (
   AND NOT EXISTS (SELECT FROM letters WHERE id = e.event_id)
   AND (type <> 'membership.application.advanced.v1' OR received_at > (SELECT min(settled_at) FROM letters))
 """
-"""The first release can have settled events of the second one, and then they have no effect. For the public log they are
-entered again, because it ignores what it has. Letters are deleted after some time, but those after the oldest are all there.
+"""SQL that flags the second release's events which the first release may have marked as done without handling them.
+
+Events for the public log are all handled again, because the log ignores duplicates. Sent e-mails are deleted after a
+while, so a missing e-mail is evidence only for events newer than the oldest stored e-mail.
 """
 
 

@@ -1,4 +1,4 @@
-"""Let all e-mail to people be letters."""
+"""Use the ``letters`` table as the single queue for all e-mail to individuals."""
 
 import sqlalchemy as sa
 from alembic import op
@@ -21,7 +21,10 @@ SELECT representative_id, split_part(subject, ' ', 2), '[]', '', attempts, refus
 FROM mandate_emails JOIN roster_mandates USING (representative_id) WHERE due_at IS NULL
 ON CONFLICT DO NOTHING
 """
-"""These can still come back. What waits stays where it is, because a process of the former release may be sending it."""
+"""SQL that copies the mandate e-mails already sent to ``letters``, because they can still bounce.
+
+Unsent e-mails stay in the old queue, because a process of the previous release may be sending them.
+"""
 
 
 def upgrade() -> None:

@@ -1,4 +1,4 @@
-"""Add which mandates are those of systems."""
+"""Add the table that records which mandates are held by systems instead of people."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Add the names, the seal and the office of the association."""
+"""Add the table for the association's names, emblem and office contact details."""
 
 import sqlalchemy as sa
 from alembic import op

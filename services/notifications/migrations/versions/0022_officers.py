@@ -1,4 +1,4 @@
-"""The officers."""
+"""Add the local copy of the list of officers."""
 
 from alembic import op
 

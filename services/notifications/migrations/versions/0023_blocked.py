@@ -1,4 +1,4 @@
-"""Add what remains of the blocked texts and files of a circular."""
+"""Add a column for the metadata that remains after a circular's text or attachment is blocked (erased)."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Add the reply slips of circulars, the replies of members, and their files."""
+"""Add circulars' reply slips (questionnaires), members' replies and the replies' attachments."""
 
 import sqlalchemy as sa
 from alembic import op

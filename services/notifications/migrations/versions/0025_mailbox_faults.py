@@ -1,4 +1,4 @@
-"""Add what is wrong with the association's own mailbox."""
+"""Add the table that records an outage of the association's outgoing mailbox."""
 
 import sqlalchemy as sa
 from alembic import op

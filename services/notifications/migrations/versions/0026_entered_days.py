@@ -1,4 +1,4 @@
-"""The days off that the office has entered."""
+"""Add the table of non-working days entered by the association's office."""
 
 from alembic import op
 

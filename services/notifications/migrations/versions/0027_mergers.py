@@ -1,4 +1,4 @@
-"""Add which unit has merged into which, so that successors read petitions."""
+"""Add the table of mergers between units, so that a successor can read its predecessor's petitions."""
 
 import sqlalchemy as sa
 from alembic import op

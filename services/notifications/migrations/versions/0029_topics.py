@@ -1,4 +1,4 @@
-"""Add the topic on which a notice replaces earlier ones."""
+"""Add a topic to notices, so that a notice can supersede earlier ones with the same topic."""
 
 import sqlalchemy as sa
 from alembic import op

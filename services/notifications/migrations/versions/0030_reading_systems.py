@@ -1,4 +1,4 @@
-"""Add whether a system may read what its unit reads."""
+"""Add a flag to mandates that lets a connected system read everything its unit can read."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Add whether a category was muted by the link in an e-mail to the contact address."""
+"""Add a flag for categories that were muted through the unsubscribe link in an e-mail to the contact address."""
 
 import sqlalchemy as sa
 from alembic import op
