@@ -1,1 +1,1 @@
-"""The HTTP layer of all services: request bodies, tokens, problem responses, paging, routes with a transaction."""
+"""The HTTP layer shared by all services: request parsing, authentication, error responses, pagination and routing."""

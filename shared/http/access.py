@@ -1,4 +1,4 @@
-"""Access control. Every route has a dependency that says who may call it."""
+"""Access control. Every route declares an ``Access`` dependency that defines who may call it."""
 
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
@@ -16,14 +16,14 @@ from shared.kernel.text import Text
 
 MEMBER_HEADER = "Gongyue-Member"
 NO_MEMBER = "none"
-"""The value of the header of a representative who acts as a private person."""
+"""The ``Gongyue-Member`` header value with which a representative acts as a private person."""
 
-_MEMBER_TEXT = "The id of the member that you act for. `GET /v1/mandates` lists them. Without it, you act for the only one that you represent"
+_MEMBER_TEXT = "The id of the member that you are acting for, as listed by `GET /v1/mandates`. If the header is omitted, you act for the only member that you represent"
 
 
 def member_parameter(access: "Access") -> dict[str, Any]:
-    """The header that names the member, for the API reference."""
-    as_person = f", or for yourself if there is none. `{NO_MEMBER}`: for yourself, although you represent one"
+    """Return the OpenAPI parameter object for the ``Gongyue-Member`` header."""
+    as_person = f", or as a private person if you represent none. Send `{NO_MEMBER}` to act as a private person even though you represent a member"
     return {
         "name": MEMBER_HEADER,
         "in": "header",
@@ -34,25 +34,31 @@ def member_parameter(access: "Access") -> dict[str, Any]:
 
 
 RepresentedNow = Callable[[Subject, Grant, Former, str | None], Awaitable[Sequence[str]]]
-"""``Represented`` with the database connection of the current request."""
+"""A function that returns the ids of the members that a subject represents.
+
+This is ``Represented``, bound to the current request's database connection.
+"""
 
 
 async def mandates_in_session(request: Request, db: CurrentReader) -> RepresentedNow:
-    """Looks up mandates in the session of the request, so that a change and its check are one transaction."""
+    """Return a function that looks up the caller's mandates (authorizations to act for members).
+
+    The lookup uses the request's database session, so that the permission check and the change share one transaction.
+    """
     return partial(request.app.state.service.represented, db)
 
 
 class NoMandate(Forbidden):
-    """You have no valid mandate to do this for this member (Art. 24, 26)."""
+    """You are not authorized to do this on behalf of this member (Art. 24, 26)."""
 
     zh = "您没有代表该成员单位办理此事项的有效授权（第二十四条、第二十六条）。"
-    title = Text("没有有效的授权", "No valid mandate")
+    title = Text("没有有效的授权", "Not authorized for this member")
 
 
 class RoleMissing(Forbidden):
-    """Only an officer with another role may do this.
+    """You do not have the role required for this action.
 
-    The token does not contain this role.
+    The access token does not contain the required role.
     """
 
     zh = "您没有办理此事项所需的职务。"
@@ -60,32 +66,36 @@ class RoleMissing(Forbidden):
 
 
 class MemberNotNamed(InvalidRequest):
-    """You represent several members. Name one in the header ``Gongyue-Member``. ``GET /v1/mandates`` lists them.
-    Where private persons can act, ``none`` means that you act for yourself.
+    """You represent several members. Specify one in the ``Gongyue-Member`` header; ``GET /v1/mandates`` lists them. For
+    actions that are open to private persons, send ``none`` to act on your own behalf.
     """
 
     zh = "您代表多个成员单位，请在请求头 Gongyue-Member 中写明其中一个。GET /v1/mandates 列出这些单位。个人也可以办理的事项，写 ``none`` 即以个人身份办理。"
-    title = Text("请指明所代表的成员单位", "Say for which member you act")
+    title = Text("请指明所代表的成员单位", "Specify which member you are acting for")
 
 
 @dataclass(frozen=True, slots=True)
 class Access:
-    """Who may call a route: ``dependencies=[Depends(rule)]``. A caller needs to meet only one of the conditions.
+    """An access rule that defines who may call a route, used as ``dependencies=[Depends(rule)]``.
 
-    - ``public``: everyone. With ``scope``, representatives are recognised, because they see more.
-    - ``signed_in``: all signed-in callers.
-    - ``persons``: signed-in callers that represent no member, or say that they act for none.
+    A caller has to meet only one of these conditions:
+
+    - ``public``: everyone. If ``scope`` is also set, representatives are identified, because they see more.
+    - ``signed_in``: any authenticated caller.
+    - ``persons``: authenticated callers who represent no member, or who choose to act as a private person.
     - ``roles``: callers with one of these roles.
-    - ``scope``: representatives whose mandate has this scope.
-    - ``partly``: representatives whose mandate has one of these scopes. The route shows them what concerns it.
-    - ``systems``: with GET, also systems that may read what their unit reads. With other methods, they are refused.
+    - ``scope``: representatives whose mandate grants this scope.
+    - ``partly``: representatives whose mandate grants one of these scopes. The route shows them only the data for that
+      scope.
+    - ``systems``: a member's systems with read-only access (``reads_all``). They are accepted for GET and rejected for
+      other methods.
 
-    ``own`` is the path parameter with the id of the representative's member. With ``former``, representatives
-    of former members are also accepted, and with ``earlier`` those of an earlier membership, see ``Actor.is_former``.
-    ``after_exit`` accepts a former member only if no present one fits, so nobody has to choose between the two. The route
-    shows it only what is its own, see ``Actor.has_left``.
+    ``own`` names the path parameter that holds the id of the representative's member. ``former`` also accepts
+    representatives of former members, and ``earlier`` those of an earlier membership period (see ``Actor.is_former``).
+    ``after_exit`` accepts a former member only if no current member matches, so that callers never have to choose
+    between the two. The route then shows only the former member's own data (see ``Actor.has_left``).
 
-    Callers that ``seen_by`` accepts get 403 if they may not call the route; all others get 404.
+    A rejected caller gets 403 if the ``seen_by`` rule accepts them, and 404 otherwise.
     """
 
     public: bool = False
@@ -104,14 +114,17 @@ class Access:
     async def __call__(
         self, request: Request, represented: Annotated[RepresentedNow, Depends(mandates_in_session)]
     ) -> None:
-        """Refuse the caller, or note the member that it acts for. ``CurrentActor`` then has it."""
+        """Authorize the caller, and store the member that they act for so that ``CurrentActor`` includes it."""
         request.state.actor = await self.check(request, request.state.actor, represented)
 
     async def check(self, request: Request, actor: Actor, represented: RepresentedNow) -> Actor:
-        """The caller with the member that it acts for. Raises SignInRequired, Forbidden, NotFound or MemberNotNamed.
+        """Authorize the caller and return the ``Actor``, including the member that they act for.
 
-        The path or the header names the member. Without either, the caller acts for the only member that it represents. If it
-        represents none, it acts for itself where ``persons`` can act.
+        The member comes from the path or the ``Gongyue-Member`` header. If neither names one, the caller acts for the
+        only member that they represent. A caller who represents none acts as a private person, if ``persons`` allows
+        it.
+
+        Raises SignInRequired, Forbidden, NotFound or MemberNotNamed.
         """
         if self.public and (self.scope is None or actor.roles or not actor.is_signed_in):
             return actor
@@ -140,7 +153,7 @@ class Access:
     async def _may_see(
         self, request: Request, actor: Actor, represented: RepresentedNow, named: str | None
     ) -> bool:
-        """Whether a refused caller may know that the resource exists, and so gets 403 instead of 404."""
+        """Check whether a rejected caller may know that the resource exists, and so gets 403 instead of 404."""
         if self.tells_systems(request.method) and await represented(
             subject_of(actor), READS_ALL, Former(self.former), named
         ):
@@ -156,7 +169,10 @@ class Access:
     async def _represent(
         self, actor: Actor, represented: RepresentedNow, named: str | None, *, reads: bool
     ) -> Actor:
-        """The caller with its member. Raises RoleMissing, NoMandate or MemberNotNamed."""
+        """Find the member that the caller represents, and return the ``Actor`` with that member set.
+
+        Raises RoleMissing, NoMandate or MemberNotNamed.
+        """
         if self.scope is None or actor.roles or actor.subject is None:
             raise RoleMissing
         whose = [Former(self.former)]
@@ -181,18 +197,21 @@ class Access:
             )
         if not self.persons or named is not None:
             raise NoMandate
-        # A system that reads for its unit would act as a private person without knowing it.
+        # Reject a member's read-only system here. Otherwise it would unknowingly act as a private person.
         would_act = self.systems and not reads
         if would_act and await represented(actor.subject, READS_ALL, Former(self.former), None):
             raise NoMandate
         return actor
 
     def tells_systems(self, method: str) -> bool:
-        """Whether a system that reads the resource gets NoMandate for this method, because 404 would not be true."""
+        """Check whether a member's read-only system gets 403 (NoMandate) rather than 404 for this HTTP method.
+
+        The system can read the resource, so 404 would be misleading.
+        """
         return method not in READING and self.scope is not None and (self.seen_by or self).systems
 
     def errors(self, method: str) -> set[type[Refusal]]:
-        """The errors that ``check`` can raise for a request with this method."""
+        """Return the error classes that ``check`` can raise for a request with this HTTP method."""
         if self.public:
             return set()
         found: set[type[Refusal]] = {SignInRequired}
@@ -206,7 +225,7 @@ class Access:
         return found
 
     def described(self, method: str) -> str:
-        """Who may call the route, as text for the API reference."""
+        """Describe who may call the route, for ``x-access`` in the API reference."""
         if self.public:
             return "everyone"
         who = [f"role {role.value}" for role in sorted(self.roles)]
@@ -230,5 +249,5 @@ SIGNED_IN = Access(signed_in=True)
 
 
 def role(*roles: Role, seen_by: Access | None = None) -> Access:
-    """Access for callers that have one of ``roles``."""
+    """Return an access rule that accepts callers with at least one of ``roles``."""
     return Access(roles=frozenset(roles), seen_by=seen_by)

@@ -1,4 +1,4 @@
-"""The access log entry of a request. The route fills it in; the middleware writes it."""
+"""The access log entry of a request, filled in by the route and written by the middleware."""
 
 from dataclasses import dataclass
 
@@ -7,10 +7,10 @@ FAILED = 500
 
 @dataclass(slots=True)
 class AccessLogEntry:
-    """The log entry of one request.
+    """The access log entry of one request.
 
-    An ``unrecorded`` request is never logged or counted. An ``uncounted`` one is logged and counted only if it fails with
-    a server error, so that the number of such requests stays confidential.
+    An ``unrecorded`` request never appears in logs or metrics. An ``uncounted`` request appears only if it fails with a
+    server error, so that the number of such requests stays confidential.
     """
 
     route: str = "(no route)"
@@ -20,7 +20,7 @@ class AccessLogEntry:
 
     @property
     def is_noted(self) -> bool:
-        """Whether the request is logged and counted."""
+        """Whether the request is included in the access log and the metrics."""
         if self.unrecorded:
             return False
         return not self.uncounted or self.status >= FAILED

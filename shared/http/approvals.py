@@ -1,4 +1,4 @@
-"""Stores a request that needs a second officer, and runs it when that officer approves."""
+"""Two-person approval: stores a request that needs a second officer's approval, and runs it once approved."""
 
 import hashlib
 import json
@@ -41,7 +41,7 @@ _EXAMPLE = "pnd_01a2b028712d7256ba918a3e336d1a5d"
 
 
 class PendingChangeOut(View):
-    """A field or rule that the act changes."""
+    """A field or rule that a request pending approval would change, with its old and new value."""
 
     name: SentenceOut | str
     old: SentenceOut | str | None
@@ -49,7 +49,7 @@ class PendingChangeOut(View):
 
 
 class PendingActOut(View):
-    """An act that needs two officers."""
+    """A request that takes effect only after a second officer approves it."""
 
     model_config = shown(
         {
@@ -80,17 +80,24 @@ class PendingActOut(View):
     status: PendingStatus
     title: SentenceOut
     changes: list[PendingChangeOut]
-    about: Annotated[list[str], Field(description="The paths below `/v1` of what it concerns.")]
+    about: Annotated[
+        list[str],
+        Field(description="The resources that the request affects, as paths relative to `/v1`."),
+    ]
     entered: Annotated[
         dict[str, Any] | None,
-        Field(description="The JSON body. Not in lists, and until 30 days after the decision."),
+        Field(
+            description="The JSON body of the submitted request. Omitted from lists, and deleted 30 days after the decision."
+        ),
     ] = None
     entered_by: SubjectOut
     created_at: datetime
     lapses_at: datetime
     alone_from: Annotated[
         datetime | None,
-        Field(description="Set if nobody else could decide: then its author can, from this time."),
+        Field(
+            description="When the author may approve the request alone. Set only if no other officer was eligible to decide."
+        ),
     ]
     decided_by: SubjectOut | None
     decided_at: datetime | None
@@ -100,7 +107,7 @@ class PendingActOut(View):
     author_dismissed: Annotated[
         bool,
         Field(
-            description="True while it waits if its author has lost a role. Never if roles come from your own provider."
+            description="True if the request is still pending and its author has lost a role since submitting it. Always false if roles come from your own identity provider."
         ),
     ] = False
 
@@ -108,29 +115,36 @@ class PendingActOut(View):
 PENDING_APPROVAL: Any = {
     202: {
         "model": PendingActOut,
-        "description": "It waits for another officer.",
+        "description": "The request is pending approval by a second officer.",
         "headers": {
             "Location": {
-                "description": "The URL of the pending act.",
+                "description": "The URL of the pending request.",
                 "schema": {"type": "string", "format": "uri"},
             }
         },
     }
 }
-"""The ``responses`` of a route whose act can wait. A released route must not get a new success, so it answers 409 instead."""
+"""The OpenAPI ``responses`` for a route that returns 202 when the request needs a second officer's approval.
+
+A route that has already been released must not gain a new success status, so such a route returns 409 instead.
+"""
 
 
 async def store_for_approval(
     request: Request, route: Any, rule: BodyRule, approval_request: ApprovalRequest
 ) -> Response:
-    """Undo the act that has just run, and keep its request. If another officer has entered the same, this is the agreement."""
+    """Roll back the request that has just run, and store it for approval by a second officer.
+
+    If another officer has already submitted an identical request, this one counts as the approval, and the stored
+    request is run.
+    """
     tx, actor = request.state.tx, request.state.actor
     stored = await _as_pending(request, route.name, rule)
     before = await pending.find_same(tx, stored.digest, lock=False)
     await tx.start_over()
     act = await pending.find_same(tx, stored.digest, lock=True)
     if act is not None and act.status is PendingStatus.DONE and act != before:
-        raise NotAllowedNow(state=act.status.value, allowed_actions=[])  # done in this moment
+        raise NotAllowedNow(state=act.status.value, allowed_actions=[])  # approved concurrently
     if act is None or act.status is not PendingStatus.WAITING or act.lapses_at <= tx.now:
         act = await _enter(request, tx, stored, approval_request)
     elif act.entered_by != actor.subject:
@@ -152,7 +166,7 @@ async def _as_pending(request: Request, operation: str, rule: BodyRule) -> Pendi
         body = content = request.state.upload.file.read()
     else:
         body = content = await request.body()
-    if body and rule.is_json:  # the order of fields makes no other request
+    if body and rule.is_json:  # key order must not affect the digest
         content = json.dumps(await request.json(), sort_keys=True, default=str).encode()
     path, query = request.url.path, request.url.query
     return PendingRequest(
@@ -200,20 +214,21 @@ async def _ask_again(tx: Transaction, act: PendingAct, question: Question) -> No
 
 
 async def check_action(request: Request, tx: Transaction, act: PendingAct, action: str) -> None:
-    """Raises the refusal if the caller cannot take ``action``."""
+    """Raise an error if the caller may not approve, decline or retract (``action``) the pending request."""
     actor, represented = request.state.actor, request.app.state.service.represented
     act.check(action, actor, await pending.members_of(tx, represented, actor, [act]), tx.now)
 
 
 async def run_pending(request: Request, tx: Transaction, act: PendingAct) -> Response:
-    """Agree as the caller, and run the request of ``act`` as its author. Returns its response, and raises its refusals.
+    """Approve a pending request as the caller, run it as its author, and return its response.
 
-    If it would do something else by now, only the new question is stored, and the response is the problem ``ChangedSince``.
+    Errors raised by the stored request propagate. If its effect has changed since it was submitted, only the updated
+    description of the changes is saved, and the response is the ``ChangedSince`` error.
     """
     service, actor = request.app.state.service, request.state.actor
     await check_action(request, tx, act, PendingAction.AGREEMENT)
     if actor.subject == act.entered_by and await pending.can_another_decide(tx, act):
-        raise SecondOfficerNeeded  # a colleague has come meanwhile
+        raise SecondOfficerNeeded  # another officer has become eligible to decide
     act.settle(PendingAction.AGREEMENT, actor, tx.now)
     tx.approval, author = act, Actor(act.entered_by, frozenset(act.entered_as))
     stored = await pending.find_request(tx, act)
@@ -250,9 +265,12 @@ def shown_act(
     *,
     author_dismissed: bool = False,
 ) -> PendingActOut:
-    """An act with what the caller can do. ``own``: the members for which the caller has a mandate."""
+    """Build the response model for a request pending approval, including the actions available to the caller.
+
+    ``own`` contains the ids of the members that the caller represents.
+    """
     allowed, withheld = act.actions_of(request.state.actor, own, now)
-    is_officer = bool(request.state.actor.roles)  # members read an act that is public
+    is_officer = bool(request.state.actor.roles)  # members can read public pending requests too
     return PendingActOut.from_row(
         act,
         object="pending_act",

@@ -1,4 +1,4 @@
-"""Request bodies: how large they can be, how long they can take, and which media types a route accepts."""
+"""Reading request bodies, with limits on size, transfer time and media type."""
 
 import asyncio
 import codecs
@@ -26,15 +26,22 @@ BODY_BYTES = 64 * 1024
 LARGE_BODY_BYTES = 1024 * 1024
 FIRST_SECONDS = 15
 LOWEST_SPEED = 16 * 1024
-"""A body can take ``FIRST_SECONDS``, and a second more for each of these numbers of bytes that have arrived."""
+"""Minimum upload speed, in bytes per second.
+
+A body may take ``INITIAL_TIMEOUT_SECONDS``, plus one second for every ``MIN_BYTES_PER_SECOND`` bytes received.
+"""
 
 
 @dataclass(frozen=True, slots=True)
 class BodyRule:
-    """Which body a route accepts. Name it in the ``dependencies`` of the route or its router; ``ServiceRoute`` applies it.
+    """The limits on the request body that a route accepts.
 
-    ``limit``: the maximum size in bytes. ``media_types``: empty for any. ``spooled``: the handler gets it as ``CurrentUpload``.
-    ``items``: the longest list in JSON.
+    Add it to the ``dependencies`` of the route or its router; ``ServiceRoute`` enforces it.
+
+    - ``limit``: the maximum size in bytes.
+    - ``media_types``: the accepted media types. Empty accepts any.
+    - ``spooled``: whether the body is written to a temporary file, which the handler gets as ``CurrentUpload``.
+    - ``items``: the maximum length of a JSON array.
     """
 
     limit: int = BODY_BYTES
@@ -44,20 +51,20 @@ class BodyRule:
 
     @property
     def is_json(self) -> bool:
-        """Whether the body is JSON, which is parsed strictly."""
+        """Whether the route accepts only JSON, which is then parsed strictly."""
         return self.media_types == (JSON,)
 
     async def __call__(self) -> None:
-        """Do nothing. FastAPI calls dependencies only when the body has been read."""
+        """Do nothing: FastAPI calls dependencies only after reading the body, too late to enforce limits."""
 
 
 LARGE_JSON = BodyRule(LARGE_BODY_BYTES)
 
 
 class LimitedRequest(Request):
-    """A request with limits on the size and the transfer time of its body. JSON is parsed by ``parse_json``.
+    """A request that limits the size and transfer time of its body, and parses JSON strictly with ``parse_json``.
 
-    Windows programs begin it with a byte order mark, which is left out. ``model``: the type of the JSON body, or None.
+    A leading byte order mark, which Windows programs add, is stripped. ``model`` is the type of the JSON body, or None.
     """
 
     def __init__(self, scope: Scope, receive: Receive, rule: BodyRule, model: Any = None) -> None:
@@ -65,12 +72,12 @@ class LimitedRequest(Request):
         self._model = model
         self._limit, self._items = rule.limit, rule.items
         self._bytes: bytes | None = None
-        self._values: list[Any] = []  # the parsed body, which can be None
+        self._values: list[Any] = []  # a list, because the parsed body can be None
         self.ignored = ""
 
     async def body(self) -> bytes:
         if self._bytes is None:
-            buffer = io.BytesIO()  # joining a list of chunks would hold the body twice
+            buffer = io.BytesIO()  # joining chunks would double the memory use
             async for chunk in self._chunks():
                 buffer.write(chunk)
             self._bytes = buffer.getvalue()
@@ -94,7 +101,7 @@ class LimitedRequest(Request):
         return given
 
     async def spool(self) -> Upload:
-        """Write the body to a temporary file. Use it for large uploads."""
+        """Stream the body to a temporary file and return it as an ``Upload``. Use this for large uploads."""
         file, digest, size = TemporaryFile(), hashlib.sha256(), 0  # noqa: SIM115 - read_body closes it
         try:
             async for chunk in self._chunks():
@@ -108,13 +115,13 @@ class LimitedRequest(Request):
         return Upload(file, size, digest.hexdigest())
 
     def with_ignored_fields(self, response: Response) -> Response:
-        """Name in ``response`` the fields that were sent although the route has no body."""
+        """Set the ``Gongyue-Ignored`` response header if JSON fields were sent to a route that takes no body."""
         if self.ignored:
             response.headers[IGNORED] = self.ignored
         return response
 
     async def _chunks(self) -> AsyncIterator[bytes]:
-        """The body as it arrives. Raises BodyTooLarge and BodyTooSlow."""
+        """Yield the body in chunks as it arrives. Raises BodyTooLarge or BodyTooSlow."""
         announced = self.headers.get("content-length", "0")
         if not announced.isdigit() or int(announced[:20]) > self._limit:
             raise BodyTooLarge(self._limit)
@@ -133,7 +140,10 @@ class LimitedRequest(Request):
 
 @asynccontextmanager
 async def read_body(request: Request, rule: BodyRule, model: Any) -> AsyncIterator[LimitedRequest]:
-    """The request with its body, which was read and checked. ``model``: the type of the handler's parameter for it, or None."""
+    """Read the body, check it against ``rule``, and yield a request that holds it.
+
+    ``model`` is the type of the handler's body parameter, or None if there is none.
+    """
     read = LimitedRequest(request.scope, request.receive, rule, model)
     if rule.spooled:
         upload = read.state.upload = await read.spool()
@@ -145,13 +155,13 @@ async def read_body(request: Request, rule: BodyRule, model: Any) -> AsyncIterat
     if await read.body():
         check_media_type(read, rule)
         if rule.is_json:
-            given = await read.json()  # here, because FastAPI turns its exceptions into a plain 400
+            given = await read.json()  # Parse here: FastAPI would turn errors into a plain 400.
             read.ignored = "" if model else ignored_fields(given)
     yield read
 
 
 async def current_upload(request: Request) -> Upload:
-    """The body of a route whose ``BodyRule`` is spooled. It must not be empty."""
+    """Return the uploaded file of a route whose ``BodyRule`` is spooled. An empty body is a validation error."""
     upload: Upload = request.state.upload
     if not upload.size:
         raise RequestValidationError([{"type": "missing", "loc": ("body",)}])
@@ -162,7 +172,7 @@ CurrentUpload = Annotated[Upload, Depends(current_upload)]
 
 
 def check_media_type(request: Request, rule: BodyRule) -> None:
-    """Check what a request that has a body says about it. Raises MediaTypeUnsupported."""
+    """Raise MediaTypeUnsupported if the body's ``Content-Type`` or ``Content-Encoding`` is not accepted."""
     accepted = list(rule.media_types) or ["*/*"]
     if "content-encoding" in request.headers:
         raise MediaTypeUnsupported(media_types=accepted)
@@ -174,9 +184,10 @@ def check_media_type(request: Request, rule: BodyRule) -> None:
 
 
 def ignored_fields(given: object) -> str:
-    """The fields that were sent to a route without a body, for the header ``IGNORED``. Released programs may send some.
+    """Return the names of the JSON fields sent to a route that takes no body, for the ``Gongyue-Ignored`` header.
 
-    Raises RequestValidationError for a day or an instant, because the act would be done for another one.
+    Such fields are tolerated because clients of released versions may send them. A date or timestamp field raises
+    RequestValidationError instead, because ignoring it would perform the action for a different date.
     """
     names = list(given) if isinstance(given, dict) else []
     if times := [name for name in names if name == "as_of" or name.endswith(("_on", "_at"))]:

@@ -1,4 +1,4 @@
-"""The request context that routes use. Each service adds how it shows its own resources."""
+"""The base request context for routes. Each service subclasses it to build its own response models."""
 
 from typing import Any, Protocol, Self, TypeVar
 
@@ -15,7 +15,7 @@ V = TypeVar("V", bound=View)
 
 
 class WithAddress(Protocol):
-    """The view of a resource that has a URL."""
+    """A response model that has a ``url`` field."""
 
     url: str
 
@@ -24,9 +24,9 @@ A = TypeVar("A", bound=WithAddress)
 
 
 class RequestContext:
-    """The caller, the database and the response of one request.
+    """Per-request context that gives a route the caller, the database session and the response headers.
 
-    ``url``: the public base URL. ``issuer``: that of the access tokens.
+    ``url`` is the public base URL.
     """
 
     def __init__(self, request: Request, response: Response, db: Reader, actor: Actor) -> None:
@@ -42,42 +42,45 @@ class RequestContext:
     async def of_request(
         cls, request: Request, response: Response, db: CurrentReader, actor: CurrentActor
     ) -> Self:
-        """The dependency. It is not the class itself, because FastAPI would call that in a thread."""
+        """Create the context, as a FastAPI dependency.
+
+        The class itself is not used as the dependency, because FastAPI would call it in a worker thread.
+        """
         return cls(request, response, db, actor)
 
     @property
     def tx(self) -> Transaction:
-        """The transaction. A route for GET has none."""
+        """The request's database transaction. Raises TypeError in a GET route, which has none."""
         if not isinstance(self.db, Transaction):
-            raise TypeError("this route only reads")
+            raise TypeError("this route is read-only and has no transaction")
         return self.db
 
     @property
     def issuer(self) -> Issuer:
-        """The issuer of access tokens."""
+        """The trusted issuer of access tokens."""
         return self.suite.trusted_issuer
 
     @property
     def own_subject(self) -> Subject:
-        """The person or machine that calls. Raises NotFound for the public."""
+        """The identity of the calling person or system. Raises NotFound for anonymous callers."""
         return subject_of(self.actor)
 
     @property
     def own_member(self) -> str:
-        """The id of the member that a representative acts for. Raises NotFound for all other callers."""
+        """The id of the member that the calling representative acts for. Raises NotFound for all other callers."""
         return member_of(self.actor)
 
     def versioned(self, view: V, version: int) -> V:
-        """Return ``view`` of a resource with this version, for ``If-Match``."""
+        """Put the resource's ``version`` in the ``ETag`` header, for use in ``If-Match``, and return ``view``."""
         set_version(self._response, version)
         return view
 
     def created(self, view: A) -> A:
-        """Return ``view`` of a new resource, and its address."""
+        """Set the ``Location`` header to the URL of a newly created resource, and return its ``view``."""
         self._response.headers["Location"] = view.url
         return view
 
     def once(self, view: V) -> V:
-        """Return ``view`` with a secret that no cache may keep."""
+        """Set ``Cache-Control: no-store`` and return ``view``. Use this for responses that contain a secret."""
         self._response.headers["Cache-Control"] = "no-store"
         return view

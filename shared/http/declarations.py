@@ -1,6 +1,6 @@
-"""``@declares``: the errors and headers of a route or a dependency, for the OpenAPI document.
+"""The ``@declares`` decorator, which lists the errors and headers of a route or dependency for OpenAPI.
 
-Tests fail for a response that is not declared, so the lists cannot fall behind unnoticed.
+Tests fail on any undeclared response, so the declarations cannot silently become outdated.
 """
 
 from collections.abc import Callable
@@ -14,7 +14,7 @@ F = TypeVar("F", bound=Callable[..., Any])
 
 @dataclass(frozen=True, slots=True)
 class Declaration:
-    """The arguments of ``declares``."""
+    """The errors and response headers that a route or dependency has declared with ``@declares``."""
 
     errors: frozenset[type[Refusal]] = frozenset()
     etag: bool = False
@@ -30,12 +30,14 @@ def declares(
     approval: bool = False,
     runs_approved: bool = False,
 ) -> Callable[[F], F]:
-    """Declare the ``errors`` of a route function or a dependency. A route need not repeat those of its dependencies.
+    """Declare the errors and response headers of a route function or dependency, for the OpenAPI document.
 
-    - ``etag``: the response to a write has an ``ETag``. Responses to GET always have one.
-    - ``location``: the response has the ``Location`` of a new resource.
-    - ``approval``: the request can need a second officer, so it also has the errors of an approval.
-    - ``runs_approved``: the route runs such requests, so it has all their errors.
+    A route does not have to repeat the errors of its dependencies.
+
+    - ``etag``: the response to a write has an ``ETag`` header. GET responses always have one.
+    - ``location``: the response has a ``Location`` header with the URL of a new resource.
+    - ``approval``: the request may need a second officer's approval, so the approval errors are added.
+    - ``runs_approved``: the route runs approved requests, so it can return any of their errors.
     """
 
     def decorate(function: F) -> F:
@@ -48,5 +50,5 @@ def declares(
 
 
 def declaration_of(function: object) -> Declaration:
-    """The declaration of a route function or a dependency. It is empty if there is none."""
+    """Return the ``@declares`` metadata of a route function or dependency, or an empty ``Declaration``."""
     return getattr(function, "declaration", Declaration())

@@ -1,4 +1,4 @@
-"""The dependencies that most routes use: the database session, the caller, the public URL."""
+"""Common FastAPI dependencies: the database session, the caller and the public base URL."""
 
 from collections.abc import AsyncIterator
 from typing import Annotated, Any
@@ -14,13 +14,16 @@ READING = frozenset({"GET", "HEAD"})
 
 
 async def open_session(request: Request) -> AsyncIterator[Reader]:
-    """A connection for GET, and a transaction for all other methods. It is rolled back if the handler raises."""
+    """Yield the request's database session: a reader for GET and HEAD, and a transaction for other methods.
+
+    The transaction is rolled back if the handler raises an exception.
+    """
     state = request.app.state
     if request.method in READING:
         async with state.database.read() as db:
             yield db
         return
-    if hasattr(request.state, "tx"):  # an approved request runs in the transaction of the approval
+    if hasattr(request.state, "tx"):  # an approved request reuses the approval's transaction
         yield request.state.tx
         return
     async with state.writers.slot(), state.database.begin() as tx:
@@ -30,24 +33,24 @@ async def open_session(request: Request) -> AsyncIterator[Reader]:
 
 
 CurrentReader = Annotated[Reader, Depends(open_session, scope="function")]
-"""The session of the request. With this scope, FastAPI commits before it sends the response."""
+"""The request's database session. With ``scope="function"``, FastAPI commits before it sends the response."""
 
 
 async def current_transaction(session: CurrentReader) -> Transaction:
-    """The session as a transaction. A route for GET has none."""
+    """Return the request's database transaction. Raises TypeError in a GET route, which has none."""
     if not isinstance(session, Transaction):
-        raise TypeError("a route for GET only reads")
+        raise TypeError("a GET route is read-only and has no transaction")
     return session
 
 
 async def current_actor(request: Request) -> Actor:
-    """The caller, with the member for which the access rule of the route has found a mandate."""
+    """Return the caller, including the member that they act for, as determined by the route's access rule."""
     actor: Actor = request.state.actor
     return actor
 
 
 async def public_url(request: Request) -> str:
-    """The address at which callers reach the suite."""
+    """Return the public base URL of this installation."""
     url: str = request.app.state.public_url
     return url
 
@@ -58,5 +61,5 @@ PublicUrl = Annotated[str, Depends(public_url)]
 
 
 def id_path(prefix: str) -> Any:
-    """Declares a path parameter that is an identifier with ``prefix``."""
+    """Declare a path parameter that must be an id with the given ``prefix``, such as ``mem``."""
     return Path(pattern=id_pattern(prefix), examples=[f"{prefix}_{'0' * ID_DIGITS}"])

@@ -13,10 +13,13 @@ from shared.kernel.versions import ANY_VERSION, NO_VERSION, Expected, Outdated
 
 _ETAG = re.compile(r'^(?:W/)?"(\d{1,9})-[^"]+"$')
 _GZIP = "gzip"
-"""Ends the ETag of a compressed response. Processes of the release before accept such a version, too."""
+"""The suffix added to the ETag of a compressed response. The previous release also accepts such ETags."""
 
 FOR_EVERYONE = "public, max-age=1, stale-while-revalidate=9"
-"""Caches send at most one request per second, and no response is older than 10 seconds."""
+"""The ``Cache-Control`` value for public responses.
+
+Caches send at most one request per second, and never serve a response older than 10 seconds.
+"""
 
 FOR_ONE_CALLER = "private, no-cache"
 DESCRIBING_THE_BODY = ("content-type", "content-length")
@@ -25,14 +28,15 @@ RawHeaders = Sequence[tuple[bytes, bytes]]
 
 
 def set_version(response: Response, version: int) -> None:
-    """Add the version of the resource to the ``ETag`` of the response, so that ``If-Match`` can refer to it."""
+    """Put the resource's version in the response's ``ETag``, so that clients can send it in ``If-Match``."""
     response.headers["ETag"] = f"{version}-"
 
 
 def add_etag(response: Response) -> None:
-    """Complete the ``ETag`` with a digest of the body, because callers can see different parts of the same version.
+    """Append a hash of the body to the response's ``ETag``.
 
-    Streamed responses have no ``ETag``.
+    The version alone is not enough, because different callers can see different parts of the same version. Streaming
+    responses get no ``ETag``.
     """
     if hasattr(response, "body"):
         digest = hashlib.sha256(response.body).hexdigest()[:16]
@@ -40,9 +44,10 @@ def add_etag(response: Response) -> None:
 
 
 def add_cache_headers(response: Response, *, is_public: bool) -> None:
-    """Add the headers for caches to a response to GET.
+    """Add ``ETag``, ``Cache-Control`` and ``Vary`` to a GET response, unless it already has ``Cache-Control``.
 
-    ``is_public``: the request had no token, so caches may give the response to others that send none.
+    ``is_public`` means that the request had no token, so shared caches may serve the response to other anonymous
+    callers.
     """
     if "cache-control" not in response.headers:
         add_etag(response)
@@ -51,7 +56,10 @@ def add_cache_headers(response: Response, *, is_public: bool) -> None:
 
 
 def name_encoding(headers: RawHeaders) -> RawHeaders:
-    """Give a compressed response its own ``ETag``, because a strong one names the same bytes (RFC 9110, 8.8.3.3)."""
+    """Return the response headers with a suffix added to the ``ETag`` if the body is gzip-compressed.
+
+    A strong ETag must identify the exact bytes (RFC 9110, 8.8.3.3).
+    """
     if (b"content-encoding", b"gzip") not in headers:
         return headers
     return [(k, _compressed(v.decode()).encode() if k == b"etag" else v) for k, v in headers]
@@ -62,10 +70,10 @@ def _compressed(etag: str) -> str:
 
 
 def unless_known(request: Request, response: Response) -> Response:
-    """A 304 response if ``If-None-Match`` is ``*`` or names the content of ``response``, compressed or not, otherwise
-    ``response``.
+    """Return a 304 response if the request's ``If-None-Match`` matches ``response``, and otherwise ``response``.
 
-    The 304 has the ``ETag`` that the client sent, so that caches know which of their responses is still good.
+    The header matches if it is ``*`` or lists the ETag of the compressed or uncompressed body. The 304 carries the ETag
+    that the client sent, so that caches know which stored response is still valid.
     """
     known, etag = _known(request), response.headers.get("ETag")
     if etag is not None and _compressed(etag) in known:
@@ -77,7 +85,7 @@ def unless_known(request: Request, response: Response) -> Response:
 
 
 def _known(request: Request) -> list[str]:
-    """The ETags of the responses that the client has."""
+    """Return the ETags listed in the request's ``If-None-Match`` header."""
     header = request.headers.get("If-None-Match", "")
     return [tag.strip().removeprefix("W/") for tag in header.split(",")]
 
@@ -89,7 +97,7 @@ async def _expected(
         str | None,
         Header(
             alias="If-Match",
-            description="The `ETag` from your last read. The response is 412 if the resource has changed.",
+            description="The `ETag` from when you last read the resource. Returns 412 if the resource has changed since then.",
         ),
     ] = None,
 ) -> Expected:
@@ -108,7 +116,7 @@ async def _required(
         str | None,
         Header(
             alias="If-Match",
-            description="The `ETag` from your last read. The response is 412 if the resource has changed, 428 without it.",
+            description="The `ETag` from when you last read the resource. Returns 412 if the resource has changed since then, and 428 if the header is missing.",
         ),
     ] = None,
 ) -> Expected:
@@ -118,11 +126,12 @@ async def _required(
 
 
 IfMatch = Annotated[Expected, Depends(_expected)]
-"""The versions in the optional header ``If-Match``.
+"""A dependency that provides the resource versions listed in the optional ``If-Match`` header.
 
-Weak ETags count, because only a proxy that compresses makes them, and it leaves the version as it was.
-``If-None-Match: *`` refuses every version, because it forbids changing what exists. Routes without ``If-Match`` ignore it.
+Weak ETags are accepted, because they come only from a compressing proxy, which does not alter the version.
+``If-None-Match: *`` rejects every version, because it forbids changing an existing resource. Routes without this
+dependency ignore that header.
 """
 
 RequiredIfMatch = Annotated[Expected, Depends(_required)]
-"""The same for a required ``If-Match``, to prevent lost updates. Raises PreconditionRequired if it is missing."""
+"""Like ``IfMatch``, but the header is required, to prevent lost updates. Raises PreconditionRequired without it."""

@@ -1,4 +1,4 @@
-"""What is wrong with a field or parameter, in Chinese and English. The texts name the limits and never repeat the input."""
+"""Validation messages for fields and parameters, in Chinese and English. They state limits but never echo input."""
 
 from collections.abc import Mapping
 from typing import Any, Final
@@ -6,7 +6,7 @@ from typing import Any, Final
 from shared.http.strict import EMAIL_PATTERN
 from shared.kernel.text import Language, Text
 
-_OTHER: Final = Text("格式不符合要求", "This does not have the documented form")
+_OTHER: Final = Text("格式不符合要求", "This is not in the required format")
 _MESSAGES: Final[Mapping[str, Text]] = {
     "missing": Text("必填", "This is required"),
     "extra_forbidden": Text("没有此字段", "There is no such field"),
@@ -22,38 +22,42 @@ _MESSAGES: Final[Mapping[str, Text]] = {
     "less_than": Text("须小于{lt}", "This must be less than {lt}"),
     "enum": Text("须为下列之一：{expected}", "This must be one of {expected}"),
     "literal_error": Text("须为下列之一：{expected}", "This must be one of {expected}"),
-    "string_type": Text("须为文本", "This must be a text"),
+    "string_type": Text("须为文本", "This must be a string"),
     "int_type": Text("须为整数", "This must be an integer"),
     "int_parsing": Text("须为整数", "This must be an integer"),
     "bool_type": Text("须为 true 或 false", "This must be true or false"),
     "bool_parsing": Text("须为 true 或 false", "This must be true or false"),
     "list_type": Text("须为列表", "This must be a list"),
-    "date_type": Text("须为日期，如 2026-03-09", "This must be a day such as 2026-03-09"),
-    "date_parsing": Text("没有这一天", "This day does not exist"),
+    "date_type": Text("须为日期，如 2026-03-09", "This must be a date such as 2026-03-09"),
+    "date_parsing": Text("没有这一天", "This date does not exist"),
     "datetime_type": Text(
         "须为带时区的时间，如 2026-03-09T08:00:00+08:00",
-        "This must be a time with an offset such as 2026-03-09T08:00:00+08:00",
+        "This must be a date and time with a UTC offset, such as 2026-03-09T08:00:00+08:00",
     ),
     "datetime_parsing": Text("没有这一时间", "This time does not exist"),
-    "days_reversed": Text("开始日晚于结束日", "The first day is after the last one"),
-    "not_ticked": Text("须勾选", "Tick this"),
+    "days_reversed": Text("开始日晚于结束日", "The start date is after the end date"),
+    "not_ticked": Text("须勾选", "This box must be checked"),
     "not_an_email": Text(
         "请填写一个完整的电子邮箱，如 name@unit.example",
-        "Enter one whole e-mail address, such as name@unit.example",
+        "Enter one complete e-mail address, such as name@unit.example",
     ),
     "column_taken": Text(
-        "名册已有此栏目，或不能用作栏目名称", "The register has this column, or this is no name"
+        "名册已有此栏目，或不能用作栏目名称",
+        "The register already has this column, or this is not a valid column name",
     ),
-    "repeated_item": Text("不得重复", "Name each item only once"),
+    "repeated_item": Text("不得重复", "This must not contain duplicates"),
     "ratio": Text("须为0与1之间的比例", "This must be a ratio between 0 and 1"),
     "audience_unclear": Text(
         "请按发送范围填写行业分支或成员单位",
-        "Name a sector or members, as the kind of audience needs",
+        "Specify either a sector or members, to match the selected audience",
     ),
     "outcome_unclear": Text(
-        "填写认定或措施的，结果请选“变更”", "Findings or a measure need the outcome “changed”"
+        "填写认定或措施的，结果请选“变更”",
+        "To enter findings or a measure, select the outcome “changed”",
     ),
-    "two_forms": Text("请提交文本或密封的报告之一", "Send either a text or a sealed report"),
+    "two_forms": Text(
+        "请提交文本或密封的报告之一", "Send either plain text or an encrypted report"
+    ),
     "character_out_of_range": Text(
         "不得含有不可见的控制字符", "This contains an invisible control character"
     ),
@@ -63,12 +67,12 @@ _MESSAGES: Final[Mapping[str, Text]] = {
     "not_utf8": Text("不是有效的 UTF-8", "The body is not valid UTF-8"),
     "not_json": Text("不是有效的 JSON", "The body is not valid JSON"),
     "too_deep": Text("嵌套过深", "The body is nested too deeply"),
-    "duplicate_name": Text("名称重复", "A name occurs twice"),
+    "duplicate_name": Text("名称重复", "This key appears more than once"),
 }
 
 
 def message_of(code: str, limits: Mapping[str, Any], language: Language) -> str:
-    """The text for an error with this ``code``, which can contain the values in ``limits``."""
+    """Return the localized message for a validation error ``code``, with its placeholders filled from ``limits``."""
     if code == "literal_error" and limits.get("expected") == "True":
         code = "not_ticked"
     if limits.get("pattern") == EMAIL_PATTERN:

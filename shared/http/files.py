@@ -1,4 +1,4 @@
-"""Files in requests and responses."""
+"""File downloads, and the OpenAPI descriptions of binary request and response bodies."""
 
 from collections.abc import AsyncIterator
 from typing import Any
@@ -17,13 +17,16 @@ FILE: dict[str, Any] = {
 }
 FILE_BODY: dict[str, Any] = {"requestBody": {"required": True, "content": {BYTES: FILE}}}
 FILE_RESPONSE: dict[int | str, Any] = {200: {"content": {BYTES: FILE}}}
-"""The OpenAPI descriptions of a request body and of a response that are a file."""
+"""The OpenAPI descriptions of a binary request body and of a binary response."""
 
 
 def download(
     database: Database, chunks: Table, document_id: str, size: int, name: str
 ) -> StreamingResponse:
-    """A document from ``chunks``, see ``shared.db.files``. Browsers save it under ``name`` and never open it."""
+    """Return a response that streams a stored document from the ``chunks`` table (see ``shared.db.files``).
+
+    Browsers save the file as ``name`` and never display it inline.
+    """
     return StreamingResponse(
         _pieces(database, chunks, document_id),
         media_type=BYTES,
@@ -32,7 +35,7 @@ def download(
 
 
 def download_headers(name: str) -> dict[str, str]:
-    """The headers of a file that browsers save under ``name``."""
+    """Return the response headers that make browsers save the body as a file called ``name``."""
     return {
         "Content-Disposition": f"attachment; filename*=UTF-8''{quote(name, safe='')}",
         "X-Content-Type-Options": "nosniff",
@@ -41,7 +44,10 @@ def download_headers(name: str) -> dict[str, str]:
 
 
 async def _pieces(database: Database, chunks: Table, document_id: str) -> AsyncIterator[bytes]:
-    """The document in chunks. Each is read separately, so that a slow client does not occupy a database connection."""
+    """Yield a stored document chunk by chunk.
+
+    Each chunk is read in a separate session, so that a slow client does not hold a database connection.
+    """
     number = 0
     while True:
         async with database.read() as db:

@@ -1,6 +1,6 @@
 """Group commit: concurrent requests for the same resource are written in one transaction.
 
-Use it for an action that very many callers request at the same time, such as voting. Each request is answered after the
+Use it for actions that very many callers perform at the same time, such as voting. Each response is sent only after the
 commit.
 """
 
@@ -25,13 +25,13 @@ MOST_WAITING = 10_000
 A = TypeVar("A")
 R = TypeVar("R")
 Write = Callable[[Transaction, str, Sequence[A]], Awaitable[Sequence[R | Refusal]]]
-"""Writes several actions on one resource, in order. Returns a result or a refusal for each of them."""
+"""A function that writes a batch of actions on one resource, in order, and returns a result or an error for each."""
 
 _Waiting = tuple[Any, "asyncio.Future[Any]"]
 
 
 class GroupCommit:
-    """Collects actions and writes them in batches, one transaction at a time for each resource of this process."""
+    """Queues concurrent actions and writes them in batches, with one transaction at a time per resource and process."""
 
     def __init__(self, database: Database) -> None:
         self._database = database
@@ -39,9 +39,9 @@ class GroupCommit:
         self._writers: set[asyncio.Task[None]] = set()
 
     async def submit(self, write: Write[A, R], thing: str, act: A) -> R:
-        """Write ``act`` on the resource ``thing`` with the next batch, and return its result after the commit.
+        """Queue an action for the resource's next batch, and return its result once the batch has been committed.
 
-        Raises the refusal that ``write`` returns for it, and Unavailable if too many actions are waiting.
+        Raises the error that ``write`` returns for the action, or Unavailable if the queue is full.
         """
         key = (write, thing)
         queue = self._waiting.get(key)
@@ -80,7 +80,7 @@ class GroupCommit:
             if len(batch) == 1 or isinstance(refusal_for(error), Unavailable):
                 _settle(batch, [error] * len(batch))
                 return
-            for one in batch:  # write each on its own, so that only the faulty one fails
+            for one in batch:  # retry one by one, so that only the bad action fails
                 await self._write(key, [one])
             return
         _settle(batch, outcomes)
@@ -96,7 +96,11 @@ def _settle(batch: Sequence[_Waiting], outcomes: Sequence[Any]) -> None:
 
 
 async def mandates_in_batch(request: Request) -> RepresentedNow:
-    """Leaves the mandate for a member that the caller names to the batch, and looks up others without a transaction."""
+    """Return the mandate lookup for routes that use group commit.
+
+    If the caller names a member, it is accepted unchecked, and the batch must verify the mandate. Otherwise the
+    caller's mandates are looked up outside a transaction.
+    """
 
     async def represented(
         subject: Subject, scope: Grant, former: Former, named: str | None
@@ -114,20 +118,21 @@ async def mandates_in_batch(request: Request) -> RepresentedNow:
 
 
 class BatchAccess(Access):
-    """The access rule of a route without a session of its own. What the handler submits must check the mandate.
+    """The access rule for a route that uses group commit and so has no database session of its own.
 
-    Use it only for PUT, because the idempotency key of a POST needs a session.
+    The batch writer that the handler submits to must verify the caller's mandate. Use this rule only for PUT, because
+    the idempotency key of a POST needs a session.
     """
 
     async def __call__(
         self, request: Request, represented: Annotated[RepresentedNow, Depends(mandates_in_batch)]
     ) -> None:
-        """Refuse the caller, or note the member that it says it acts for."""
+        """Authorize the caller, and store the member that they claim to act for."""
         await super().__call__(request, represented)
 
 
 async def group_commit(request: Request) -> GroupCommit:
-    """The batches of this process."""
+    """Return this process's ``GroupCommit`` instance."""
     commits: GroupCommit = request.app.state.group_commit
     return commits
 

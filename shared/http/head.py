@@ -1,10 +1,13 @@
-"""HEAD gets the answer to GET without its body (RFC 9110, 9.3.2)."""
+"""Support for HEAD requests, which return the GET response without its body (RFC 9110, 9.3.2)."""
 
 from starlette.types import ASGIApp, Receive, Scope, Send
 
 
 class HeadMiddleware:
-    """Lets the application handle HEAD as GET. The server leaves the body out, because it knows the method."""
+    """ASGI middleware that passes HEAD requests to the application as GET.
+
+    The server still knows the original method, and omits the response body.
+    """
 
     def __init__(self, app: ASGIApp) -> None:
         self._app = app

@@ -1,7 +1,8 @@
-"""Idempotency keys: a POST that is sent again with the same key takes effect once.
+"""Idempotency keys: a POST that is repeated with the same key takes effect only once.
 
-The key is inserted at the start of the request's transaction, so a second request with the same key waits for the first.
-The response is stored in the same transaction. A refused request is rolled back with its key, so it can be sent again.
+The key is inserted at the start of the request's transaction, so a second request with the same key waits for the
+first. The response is stored in the same transaction. A rejected request is rolled back together with its key, so it
+can be retried.
 """
 
 import hashlib
@@ -24,7 +25,9 @@ _WELL_FORMED = re.compile(r"^[\x21-\x7e]{1,255}$")
 
 
 class IdempotentReplay(Exception):
-    """A request with the same key got ``response``. The route sends it again, and the handler does not run."""
+    """Raised when an idempotency key already has a stored ``response``, which is then resent without running the
+    handler.
+    """
 
     def __init__(self, response: Response) -> None:
         super().__init__()
@@ -32,9 +35,10 @@ class IdempotentReplay(Exception):
 
 
 async def claim_key(request: Request, tx: CurrentTransaction, actor: CurrentActor) -> None:
-    """The dependency of each POST that stores its key, if it has one.
+    """Insert the request's idempotency key, if it has one. This is a dependency of every POST route.
 
-    Raises IdempotentReplay, KeyMalformed, KeyUsedDifferently, or StillRunning if the first request with the key has not finished.
+    Raises IdempotentReplay, KeyMalformed, KeyUsedDifferently, or StillRunning if the first request with the key has not
+    finished.
     """
     if HEADER not in request.headers or request.scope["gongyue.record"].unrecorded:
         return
@@ -44,7 +48,7 @@ async def claim_key(request: Request, tx: CurrentTransaction, actor: CurrentActo
     path, query = request.url.path, request.url.query
     subject = str(actor.subject or "public")
     own = {
-        # The member comes first: a subject can contain anything, also the id of a member.
+        # The member id comes first, because a subject can contain anything, including a member id.
         "principal": f"{actor.member_id or '-'} {subject}",
         "operation": f"POST {path}?{query}"[:200],
         "key": key,
@@ -53,7 +57,7 @@ async def claim_key(request: Request, tx: CurrentTransaction, actor: CurrentActo
         ).hexdigest(),
     }
     try:
-        # Inserts the key, or returns the row that is there. Its status is 0 if the key is new.
+        # Insert the key, or return the existing row. A new key has status 0.
         claimed = await tx.one(
             """
             INSERT INTO idempotency_keys (principal, operation, key, fingerprint, status, headers, body)
@@ -78,7 +82,7 @@ async def claim_key(request: Request, tx: CurrentTransaction, actor: CurrentActo
 
 
 async def _content(request: Request) -> bytes:
-    """The body, or the checksum of an upload."""
+    """Return the bytes to fingerprint: the request body, or the checksum of a spooled upload."""
     upload = getattr(request.state, "upload", None)
     if upload is None:
         return await request.body()
@@ -86,7 +90,10 @@ async def _content(request: Request) -> bytes:
 
 
 async def store_response(tx: Transaction, request: Request, response: Response) -> None:
-    """Store the response under the key that the request has claimed, if any. One with ``Cache-Control: no-store`` frees the key."""
+    """Store the response under the request's idempotency key, if it has one.
+
+    If the response has ``Cache-Control: no-store``, the key is deleted instead.
+    """
     own = getattr(request.state, "claimed_key", None)
     if own is None:
         return

@@ -18,7 +18,7 @@ log = get_logger(__name__)
 
 Algorithm = Literal["EdDSA", "ES256", "RS256"]
 KeyName = tuple[str, str]
-"""The ``kid`` of a key and its algorithm, which are both in the header of a token (RFC 7517, 4.5)."""
+"""The ``(kid, algorithm)`` pair that identifies a signing key. Both are in a token's header (RFC 7517, 4.5)."""
 
 FETCH_SECONDS = 5
 ANSWER_BYTES = 64 * 1024
@@ -36,15 +36,19 @@ class BadKeySet(Exception):
 
 
 class NoKeys(ConnectionError):
-    """The issuer has sent no keys yet, or none for a day. So it is not known whether a token is valid."""
+    """A token cannot be verified, because the issuer's keys were never fetched or are more than a day old."""
 
 
 def read_keys(answer: bytes, algorithms: Collection[Algorithm]) -> "dict[KeyName, PyJWK]":
-    """The usable keys of a JWKS. Each key is bound to a single algorithm. Those for different ones can share a ``kid``.
+    """Parse a JWKS document and return its usable public keys, indexed by ``(kid, algorithm)``.
 
-    These keys are ignored: symmetric keys, keys with a private part, keys for other uses or algorithms, and RSA keys that
-    are too short or too long. If two keys have the same name, a token does not say which one it means. Then both are ignored,
-    and the others go on working. Raises UnreadableBody for invalid JSON, and BadKeySet if no key is usable.
+    Each key is bound to one algorithm, and keys for different algorithms can share a ``kid``.
+
+    Symmetric keys, keys with private parameters, keys for other uses or algorithms, and RSA keys that are too short or
+    too long are ignored. Two keys with the same ``kid`` and algorithm are ambiguous, so both are ignored; the other
+    keys remain usable.
+
+    Raises UnreadableBody for invalid JSON, and BadKeySet if no key is usable.
     """
     match parse_json(answer):
         case {"keys": [*entries]}:
@@ -66,8 +70,8 @@ def read_keys(answer: bytes, algorithms: Collection[Algorithm]) -> "dict[KeyName
 
 
 def _public_key(entry: dict[str, Any], algorithms: Collection[Algorithm]) -> "PyJWK | None":
-    from cryptography.hazmat.primitives.asymmetric.rsa import RSAPublicKey  # noqa: PLC0415 - as PyJWT
-    from jwt import PyJWK, PyJWTError  # noqa: PLC0415 - loaded for the first token
+    from cryptography.hazmat.primitives.asymmetric.rsa import RSAPublicKey  # noqa: PLC0415 - lazy, like PyJWT
+    from jwt import PyJWK, PyJWTError  # noqa: PLC0415 - loaded on first use
 
     algorithm = _algorithm_of(entry)
     is_suitable = (
@@ -98,10 +102,11 @@ def _algorithm_of(entry: dict[str, Any]) -> Algorithm | None:
 
 
 class IssuerKeys:
-    """A cache of the issuer's keys.
+    """A cache of the token issuer's public keys.
 
-    Keys are fetched again after 10 minutes, or when a token names an unknown key. Attempts are at least 60 seconds apart
-    (5 seconds as long as no keys are known). If the issuer does not respond, the old keys are used for up to 24 hours.
+    Keys are refetched after 10 minutes, or when a token refers to an unknown key. Attempts are at least 60 seconds
+    apart (5 seconds while no keys are known). If the issuer does not respond, the cached keys are used for up to 24
+    hours.
     """
 
     def __init__(
@@ -123,7 +128,9 @@ class IssuerKeys:
         self._fetching = asyncio.Lock()
 
     async def find(self, name: KeyName) -> "PyJWK | None":
-        """The key with this name, or None if the issuer has no such usable key. Raises NoKeys."""
+        """Return the issuer's key with this ``(kid, algorithm)``, or None if there is no such usable key. Raises
+        NoKeys.
+        """
         if self._needs_refresh(name):
             async with self._fetching:
                 if self._needs_refresh(name):  # another caller may have refreshed them meanwhile
@@ -154,8 +161,8 @@ async def fetch_key_set(
     transport: "httpx.AsyncBaseTransport | None" = None,
     tls: ssl.SSLContext | None = None,
 ) -> bytes:
-    """The key set at ``url``, as the issuer sends it. Raises BadKeySet, TimeoutError or HTTPError."""
-    import httpx  # noqa: PLC0415 - it also loads its command line, and some processes see no token
+    """Download and return the raw JWKS document at ``url``. Raises BadKeySet, TimeoutError or HTTPError."""
+    import httpx  # noqa: PLC0415 - httpx also imports its CLI, and some processes never verify a token
 
     # No compression: a small compressed response could expand to a very large one.
     headers = {"Accept-Encoding": "identity"}

@@ -1,6 +1,7 @@
-"""Keeps the validation of a large JSON body cheap.
+"""Limits the cost of validating large JSON bodies.
 
-Pydantic builds every error before a response can leave some out, and a body of 1 MB can have 200,000 of them.
+Pydantic builds every validation error before the response can truncate the list, and a 1 MB body can cause 200,000
+errors.
 """
 
 import asyncio
@@ -17,9 +18,9 @@ T = TypeVar("T")
 
 
 def cut_invalid_lists(model: Any, given: object) -> None:
-    """Drop the items of each list in ``given`` that follow its first ``MOST_ERRORS`` errors. The body stays invalid.
+    """Truncate each list in a parsed JSON body, in place, once its items have caused ``MAX_REPORTED_ERRORS`` errors.
 
-    ``model``: the type of the body.
+    The body remains invalid. ``model`` is the type of the body.
     """
     if isinstance(given, dict):
         for name in fields_of(model):
@@ -28,9 +29,9 @@ def cut_invalid_lists(model: Any, given: object) -> None:
 
 
 async def validate_list_in_thread(adapter: TypeAdapter[T], name: str, given: Any) -> T:
-    """Validate the field ``name`` of a body off the event loop. Raises RequestValidationError.
+    """Validate the request body's list field ``name`` in a worker thread. Raises RequestValidationError.
 
-    Use it for a list that can contain tens of thousands of values. Declare the field with ``SkipValidation``.
+    Use this for a list that can contain tens of thousands of values, and declare the field with ``SkipValidation``.
     """
 
     def validate() -> T:
@@ -57,7 +58,7 @@ def _up_to_enough_errors(adapter: TypeAdapter[Any], items: list[Any]) -> list[An
         try:
             adapter.validate_python([item])
         except ValidationError as invalid:
-            # An error without a location is about this list of one item, not about the item.
+            # An error without a location concerns the temporary one-item list, not the item.
             errors += sum(1 for error in invalid.errors() if error["loc"])
         if errors >= MOST_ERRORS:
             return items[:count]

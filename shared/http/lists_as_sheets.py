@@ -1,4 +1,4 @@
-"""Gives out every list as a spreadsheet, if the caller asks for one: CSV or XLSX, with all items that match."""
+"""Spreadsheet export for list routes: returns all matching items as CSV or XLSX if the caller asks for it."""
 
 import asyncio
 import json
@@ -17,12 +17,12 @@ from shared.http.validation import Handle, fields_of
 from shared.kernel.headers import JSON, preferred
 
 MARK = "\ufeff"
-"""Without it, a spreadsheet program reads UTF-8 as the encoding of its country."""
+"""The byte order mark. Without it, spreadsheet programs decode a UTF-8 file with the local legacy encoding."""
 
 FOR_PROGRAMS = frozenset({"object", "url", "allowed_actions", "next_action", "withheld_actions"})
 DEEPEST = 3
 VERSION_MARK = "v"
-"""Stands before versions, which are then text that spreadsheet programs do not change."""
+"""The prefix for version numbers, which makes spreadsheet programs treat them as text and leave them unchanged."""
 
 _INSTANT = re.compile(r"(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d(?:\.\d+)?)Z")
 
@@ -32,25 +32,25 @@ RELEASED = {
     for operations, _, columns in (line.partition(" | ") for line in _RECORDS if line[0] != "#")
     for operation in operations.split()
 }
-"""For the name of each released list, what matches the names of its released columns."""
+"""A pattern matching the names of the already released spreadsheet columns, for each list operation."""
 
 
 class ReleasedColumns:
-    """The dependency of a list that was a CSV file in the first release, with the columns that it began with.
+    """A dependency that fixes the leading spreadsheet columns of a list that the first release offered as CSV.
 
-    Programs may count them, and know the file without byte order mark.
+    Existing clients may rely on the column positions, and expect the file to have no byte order mark.
     """
 
     def __init__(self, *names: str) -> None:
         self._names = names
 
     async def __call__(self, request: Request) -> None:
-        """Note the columns for ``with_tables``."""
+        """Store the column names on the request, for ``with_spreadsheet_export``."""
         request.state.released_columns = self._names
 
 
 def wanted_table(request: Request) -> str | None:
-    """The media type of the spreadsheet that the caller of a list prefers to JSON, if any."""
+    """Return the CSV or XLSX media type if the ``Accept`` header prefers it to JSON, and otherwise None."""
     kind = preferred(request.headers.get("accept"), (JSON, CSV, XLSX))
     return None if kind == JSON else kind
 
@@ -60,7 +60,7 @@ def _released_columns(request: Request) -> Sequence[str]:
 
 
 def with_tables(handle: Handle, operation: str, page: type[BaseModel]) -> Handle:
-    """``handle``, which returns a ``page`` of items as JSON, also for callers who want a spreadsheet."""
+    """Wrap a list route's handler so that its JSON page is converted to a spreadsheet if the caller asks for one."""
 
     async def respond(request: Request) -> Response:
         response = await handle(request)
@@ -85,10 +85,14 @@ def with_tables(handle: Handle, operation: str, page: type[BaseModel]) -> Handle
 def _table(
     page: bytes, kind: str, view: Any, first: Sequence[str], released: re.Pattern[str] | None
 ) -> bytes:
-    """Programs may count the columns. So later ones follow the ``released`` ones, wherever ``view`` declares them.
+    """Convert a JSON page of items to a CSV or XLSX file.
 
-    A table has all columns of ``view``, after those of its rows. One with ``first`` columns keeps to those of its rows: it
-    can be imported again, and an empty column would erase what the caller may not see.
+    Clients may rely on column positions, so newer columns follow the ``released`` ones, wherever ``view`` declares
+    them.
+
+    The columns found in the rows come first, followed by the remaining columns of ``view``. If ``first`` columns are
+    given, only the columns found in the rows are included: such a file can be imported again, and an empty column would
+    erase data that the caller may not see.
     """
     rows = [dict(_cells(item, view)) for item in json.loads(page)["items"]]
     blanks = [dict(_cells(_blank(view, depth) or {}, view)) for depth in range(DEEPEST + 1)]
@@ -105,9 +109,9 @@ def _table(
 
 
 def _blank(kind: Any, depth: int) -> dict[str, Any] | None:
-    """The fields of a view without values, for the columns of its table. None for other types.
+    """Return a response model's fields as a nested dict without values, from which spreadsheet columns are derived.
 
-    ``depth``: how many levels of inner objects that can be null have their fields, too.
+    Returns None if ``kind`` is not a model. ``depth`` is the number of levels of nullable nested objects to expand.
     """
     origin, parts = get_origin(kind), get_args(kind)
     if origin is Annotated:
@@ -122,9 +126,10 @@ def _blank(kind: Any, depth: int) -> dict[str, Any] | None:
 
 
 def _cells(item: Mapping[str, Any], kind: Any, above: str = "") -> Iterator[tuple[str, object]]:
-    """The columns of an item of the type ``kind``. Those of an inner object have its name before theirs, but for contacts.
+    """Flatten an item of type ``kind`` into ``(column name, cell value)`` pairs.
 
-    Only the fields of views have special names. The keys of a plain dict can be chosen by users, as in a reply.
+    The columns of a nested object are prefixed with its field name, except for ``contact``. Field names get special
+    treatment only in response models, because users can choose the keys of a plain dict, as in a reply to a circular.
     """
     fields = _fields_by_key(kind)
     for name, value in item.items():
@@ -135,13 +140,13 @@ def _cells(item: Mapping[str, Any], kind: Any, above: str = "") -> Iterator[tupl
             yield from _cells(value, inner, "" if field == "contact" else f"{above}{name}_")
         elif field == "version":
             yield f"{above}{name}", f"{VERSION_MARK}{value}"
-        elif field not in ("contact", "extras"):  # who cannot see them gets no column
+        elif field not in ("contact", "extras"):  # no column if hidden from the caller
             yield f"{above}{name}", _cell(value, inner)
 
 
 @cache
 def _fields_by_key(kind: Any) -> Mapping[str, Any] | None:
-    """The types of the fields of a view. None for a plain dict, or a list of them."""
+    """Return a response model's field types by JSON key, or None if ``kind`` is a plain dict or a list of dicts."""
     if _has_dict(kind):
         return None
     return {field.alias or name: field.annotation for name, field in fields_of(kind).items()}
@@ -162,7 +167,7 @@ def _cell(value: object, kind: Any) -> object:
 
 
 def _line(value: object, kind: Any) -> str:
-    """One part of a cell with several."""
+    """Format one element of a list as text, for a cell that holds the whole list."""
     if isinstance(value, dict):
         cells = (str(cell) for _, cell in _cells(value, kind) if cell not in (None, ""))
         return " ".join(cells)

@@ -29,18 +29,18 @@ _keyset_of = lru_cache(CACHED_STATEMENTS)(Keyset)
 
 
 class Page(BaseModel, Generic[T]):
-    """One page of a list. ``next_cursor`` is null on the last page."""
+    """A page of results. `next_cursor` is null on the last page."""
 
     model_config = ConfigDict(extra="forbid")
 
     items: list[T]
     next_cursor: Annotated[
-        str | None, Field(description="Send it as `cursor` to get the next page.")
+        str | None, Field(description="Pass this value as `cursor` to get the next page.")
     ]
 
 
 class Pager:
-    """Loads the page that a request asks for. ``is_whole``: all items, for a spreadsheet."""
+    """Loads the requested page of a list. If ``is_whole`` is true, it loads all items, for a spreadsheet export."""
 
     def __init__(
         self, limit: int, cursor: str | None, key: bytes, bound_to: bytes, *, is_whole: bool = False
@@ -61,11 +61,12 @@ class Pager:
         most: int = MOST,
         **values: Any,
     ) -> Page[T]:
-        """Run ``statement`` for this page and convert each row with ``view``. Raises CursorInvalid.
+        """Run ``statement`` for the requested page, and convert each row with ``view``.
 
-        The statement must be ordered with ``paginated``. Build it once, with bind parameters, because it is cached. ``values``
-        are its parameters. ``most`` limits the size of the page if rows are large. Raises TableTooLong if a spreadsheet would
-        not have all items.
+        The statement must be ordered with ``paginated``. Build it only once, with bind parameters, because it is
+        cached; ``values`` are its parameters. ``most`` lowers the maximum page size, for large rows.
+
+        Raises CursorInvalid, or TableTooLong if there are too many items for a spreadsheet export.
         """
         keyset = _keyset_of(statement)
         limit = min(self._limit, most)
@@ -109,11 +110,15 @@ async def _pager(
     request: Request,
     actor: CurrentActor,
     limit: Annotated[
-        int, Query(ge=1, le=MOST, description="The maximum number of items on a page.")
+        int, Query(ge=1, le=MOST, description="The maximum number of items per page.")
     ] = DEFAULT_LIMIT,
     cursor: Annotated[
         str | None,
-        Query(min_length=1, max_length=2000, description="`next_cursor` of the previous page."),
+        Query(
+            min_length=1,
+            max_length=2000,
+            description="The `next_cursor` value from the previous page.",
+        ),
     ] = None,
 ) -> Pager:
     asked = request.query_params

@@ -1,6 +1,6 @@
-"""Maps refusals and exceptions to problem responses (RFC 9457).
+"""Converts application errors and unexpected exceptions to problem responses (RFC 9457).
 
-The responses never repeat input of the request and never contain the text of an exception.
+The responses never echo request input and never contain an exception's message.
 """
 
 import re
@@ -36,9 +36,10 @@ _NAME = re.compile(r"[A-Za-z0-9_-]{1,64}")
 
 
 class SignInRequired(Refusal):
-    """You are not signed in, or your sign-in has ended.
+    """You are not signed in, or your session has expired.
 
-    The request has no valid bearer token. The response does not say why a token is invalid. The log of the service does.
+    The request has no valid bearer token. The reason why a token is invalid appears only in the service's log, not in
+    the response.
     """
 
     zh = "您尚未登录，或者登录已经失效。"
@@ -46,20 +47,22 @@ class SignInRequired(Refusal):
 
 
 class PreconditionRequired(Refusal):
-    """Send the ``ETag`` of the version that you read as ``If-Match``. This prevents overwriting the changes of others."""
+    """Send the ``ETag`` of the version that you read in the ``If-Match`` header, so that you do not overwrite someone
+    else's changes.
+    """
 
     zh = "请将所读版本的 ETag 作为 If-Match 发送，以免覆盖他人的修改。"
     title = Text("请附 If-Match", "If-Match is required")
 
 
 class StillRunning(Refusal):
-    """This was sent already, and is still being handled. Wait a moment.
+    """This request was already submitted and is still being processed. Please wait a moment.
 
     The first request with this ``Idempotency-Key`` has not finished yet.
     """
 
     zh = "此前提交的同一内容尚在处理，请稍候。"
-    title = Text("首次请求尚在处理", "The first request is still running")
+    title = Text("首次请求尚在处理", "The first request is still being processed")
 
 
 class KeyUsedDifferently(Refusal):
@@ -77,47 +80,48 @@ class KeyMalformed(Refusal):
 
 
 class TableTooLong(Refusal):
-    """The list has more than ``most`` items, too many for one spreadsheet. Use its filters."""
+    """The list has more than ``most`` items and cannot be exported as one spreadsheet. Apply a filter first."""
 
     zh = "列表超过 ``most`` 项，无法导出为一个表格。请先筛选。"
     title = Text("列表过长", "The list is too long")
 
 
 class CursorInvalid(Refusal):
-    """The page cursor was not issued to you for this list with these filters."""
+    """This pagination cursor was not issued to you for this list and these filters."""
 
     zh = "该分页游标不是针对此列表和筛选条件向您签发的。"
     title = Text("分页游标无效", "The cursor is not valid")
 
 
 class BodyTooLarge(Refusal):
-    """What you sent is larger than ``most_kilobytes`` kB, which is the limit here."""
+    """The submitted content exceeds the limit of ``most_kilobytes`` kB."""
 
     zh = "提交的内容超过上限 ``most_kilobytes`` kB。"
-    title = Text("请求体过大", "The body is too large")
+    title = Text("请求体过大", "The request body is too large")
 
     def __init__(self, most_bytes: int) -> None:
         super().__init__(most_kilobytes=most_bytes // 1024)
 
 
 class HeadersTooLarge(Refusal):
-    """The request has more than 100 header fields, or more than 16 KiB of them."""
+    """The request has more than 100 headers, or its headers exceed 16 KiB."""
 
     zh = "请求头超过100项或16 KiB。"
     title = Text("请求头过大", "The request headers are too large")
 
 
 class BodyTooSlow(Refusal):
-    """The request body arrived too slowly, or stopped."""
+    """The request body was sent too slowly, or the transfer was interrupted."""
 
     zh = "请求体传送过慢或中断。"
     title = Text("请求体接收超时", "Timeout while receiving the body")
 
 
 class MediaTypeUnsupported(Refusal):
-    """This resource does not accept the media type or the encoding of the request body, only ``media_types``, without compression.
+    """The media type or encoding of the request body is not supported. This resource accepts only uncompressed
+    ``media_types``.
 
-    JSON must be in UTF-8.
+    JSON must be encoded in UTF-8.
     """
 
     zh = "该资源不接受此媒体类型或编码，只接受未压缩的 ``media_types``。JSON 须为 UTF-8。"
@@ -125,23 +129,25 @@ class MediaTypeUnsupported(Refusal):
 
 
 class NotAcceptable(Refusal):
-    """The resource is not available in a media type of your ``Accept`` header, only in ``media_types``."""
+    """The resource is not available in any media type listed in your ``Accept`` header. Available types:
+    ``media_types``.
+    """
 
     zh = "该资源没有 Accept 请求头所列的格式。可用格式：``media_types``。"
     title = Text("没有可接受的格式", "No acceptable media type")
 
 
 class BodyUnreadable(Refusal):
-    """The request body is not valid UTF-8 or JSON, contains a duplicate name, or is nested too deeply."""
+    """The request body is not valid UTF-8 or JSON, contains a duplicate key, or is nested too deeply."""
 
     zh = "请求体不是有效的 UTF-8 或 JSON，或含有重复的名称，或嵌套过深。"
-    title = Text("请求体无法读取", "The body cannot be read")
+    title = Text("请求体无法读取", "The request body cannot be parsed")
 
 
 class InvalidRequest(Refusal):
-    """Something is missing, or is not written as it must be.
+    """Some information is missing or invalid.
 
-    A field, a parameter or the body does not have the documented form. ``errors`` lists the places.
+    A field, a parameter or the body does not match the documented format. ``errors`` lists each error and its location.
     """
 
     zh = "有内容未填写，或者不符合要求。"
@@ -156,14 +162,17 @@ class MethodNotAllowed(Refusal):
 
 
 class Unavailable(Refusal):
-    """The service cannot handle the request now, for example because the database is down. Try again later."""
+    """The service cannot handle the request at the moment. Try again later.
+
+    This happens, for example, when the database is down.
+    """
 
     zh = "服务目前无法处理该请求，请稍后重试。"
     title = Text("服务暂不可用", "Temporarily unavailable")
 
 
 class InternalFault(Refusal):
-    """An unexpected error in the service. Nothing has changed. Report the request id if it occurs again."""
+    """An unexpected error occurred, and nothing was changed. If it happens again, report the request id."""
 
     zh = "服务发生意外错误，没有任何变更。如再次发生，请报告请求编号。"
     title = Text("内部错误", "Internal error")
@@ -207,12 +216,12 @@ _QUALITY = re.compile(r"[01](\.\d{0,3})?")
 
 
 def status_of(refusal: type[Refusal]) -> int:
-    """The HTTP status for a class of refusals."""
+    """Return the HTTP status code for an error class."""
     return next(STATUS[kind] for kind in refusal.__mro__ if kind in STATUS)
 
 
 def language_of(accept_language: str, otherwise: Language = "en") -> Language:
-    """``zh`` or ``en``: what ``Accept-Language`` prefers, or ``otherwise`` if it has neither."""
+    """Return the language that ``Accept-Language`` prefers, ``zh`` or ``en``, or ``otherwise`` if it lists neither."""
     preferred = otherwise
     highest = 0.0
     for part in accept_language.lower().split(","):
@@ -224,7 +233,7 @@ def language_of(accept_language: str, otherwise: Language = "en") -> Language:
 
 
 def problem(request: Request, refusal: Refusal) -> Response:
-    """The problem response for ``refusal``, in the language of the caller."""
+    """Build the problem response (RFC 9457) for an error, in the caller's language."""
     kind = type(refusal)
     language = language_of(request.headers.get("accept-language", ""))
     body: dict[str, Any] = {
@@ -254,13 +263,15 @@ def problem(request: Request, refusal: Refusal) -> Response:
 
 
 def invalid_request(exc: RequestValidationError) -> InvalidRequest:
-    """The refusal for faults in the form of a request."""
+    """Convert FastAPI's request validation error to an ``InvalidRequest`` error."""
     errors = exc.errors()[:MOST_ERRORS]
     return InvalidRequest(errors=[_with_place(error, exc.body) for error in errors])
 
 
 def refusal_for(error: BaseException) -> Refusal:
-    """The refusal that is returned for an unexpected exception: Unavailable if it is temporary, else InternalFault."""
+    """Return the error to report for an unexpected exception: Unavailable if it is transient, otherwise
+    InternalFault.
+    """
     if isinstance(error, PoolTimeout | ConnectionError | TimeoutError):
         return Unavailable()
     if isinstance(error, DBAPIError) and error.connection_invalidated:
@@ -271,9 +282,9 @@ def refusal_for(error: BaseException) -> Refusal:
 
 
 def install(app: Starlette) -> None:
-    """Install exception handlers that return problem responses for all refusals and framework errors.
+    """Install exception handlers that turn all application and framework errors into problem responses.
 
-    Also lets ``app`` answer HEAD wherever it answers GET.
+    This also makes every GET route of ``app`` accept HEAD.
     """
     app.add_middleware(HeadMiddleware)
     app.router.redirect_slashes = (
@@ -310,7 +321,11 @@ def install(app: Starlette) -> None:
 
 
 def _allowed(request: Request, named: Mapping[str, str]) -> str:
-    """All methods of a resource. Starlette has ``named`` those of its first route, and none for a static file."""
+    """Return the ``Allow`` header value, listing all HTTP methods that the requested path supports.
+
+    ``named`` holds the headers of Starlette's 405 error, which list only the methods of the first matching route, and
+    none for a static file.
+    """
     routes = (route for route in request.app.router.routes if isinstance(route, Route))
     of_path = (route.methods for route in routes if route.path_regex.match(request.scope["path"]))
     methods = set(named.get("Allow", "GET").split(", ")).union(*filter(None, of_path))
@@ -320,7 +335,10 @@ def _allowed(request: Request, named: Mapping[str, str]) -> str:
 def _described(
     error: Mapping[str, Any], refusal: Refusal, language: Language
 ) -> Mapping[str, object]:
-    """An error as in the response: its place, its code and a message. It can be ``of`` another refusal."""
+    """Format one entry of a problem response's ``errors`` list: its location, code and localized message.
+
+    If the entry has an ``of`` key, the message comes from that error instead of ``refusal``.
+    """
     refusal = error.get("of", refusal)
     code, limits = str(error["code"]), error.get("limits", {})
     if isinstance(refusal, InvalidRequest | BodyUnreadable):
@@ -332,7 +350,10 @@ def _described(
 
 
 def _with_place(error: Mapping[str, Any], body: Any) -> dict[str, Any]:
-    """The code, the limits and the place of an error. The pointer ends before a name that cannot be a field, as the caller chose it."""
+    """Convert a Pydantic validation error to a dict with its location, code and limits.
+
+    The JSON pointer is cut off before any key that cannot be a field name, because such a key is caller input.
+    """
     place, *path = error["loc"]
     known = list(takewhile(lambda part: _NAME.fullmatch(str(part)), path))
     if place == "body":
@@ -344,9 +365,10 @@ def _with_place(error: Mapping[str, Any], body: Any) -> dict[str, Any]:
 
 
 def _sent(path: Sequence[int | str], body: Any) -> Iterator[int | str]:
-    """The parts of ``path`` that are in the ``body``, and the last one, which can be missing there.
+    """Yield the segments of a Pydantic error location that are actual keys or indexes in ``body``.
 
-    For a union, pydantic also names the alternative that it tried.
+    The last segment is included even if it is absent, because it can be a missing field. Filtering is needed because,
+    for a union, Pydantic also adds the name of the alternative that it tried.
     """
     for number, part in enumerate(path, 1):
         try:

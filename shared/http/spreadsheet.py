@@ -1,4 +1,4 @@
-"""CSV files and XLSX workbooks that spreadsheet programs can open safely. Texts stay texts."""
+"""Writes CSV files and XLSX workbooks that are safe to open: text is never interpreted as a formula."""
 
 import csv
 import io
@@ -13,23 +13,23 @@ from shared.kernel.text import clean_text
 CSV = "text/csv"
 XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 MOST_CHARACTERS = 32_767
-"""The longest text that a cell of a workbook can have."""
+"""Maximum length of the text in an XLSX cell."""
 LONGEST_SHEET_NAME = 31
 TEXT_FORMAT = "@"
 WIDTH = 24
 SHORTENED = "… [shortened: the CSV file has the whole text]"
 
 Table = tuple[Sequence[str], Iterable[Iterable[object]]]
-"""The header and the rows of a sheet."""
+"""The contents of a worksheet, as ``(column headings, rows)``."""
 
 CSV_RESPONSE: dict[int | str, dict[str, Any]] = {
     200: {"content": {CSV: {"schema": {"type": "string"}}}}
 }
-"""The OpenAPI description of a response that can also be a CSV file."""
+"""The OpenAPI ``responses`` for a route that can also return CSV."""
 
 
 def as_csv(columns: Sequence[str], rows: Iterable[Iterable[object]]) -> str:
-    """A CSV file with a header. Cells that would run as a formula begin with an apostrophe."""
+    """Return CSV text with a header row. Cells that would be evaluated as formulas are prefixed with an apostrophe."""
     out = io.StringIO()
     writer = csv.writer(out)
     writer.writerows([_without_formula(cell) for cell in row] for row in chain([columns], rows))
@@ -42,21 +42,25 @@ def _without_formula(cell: object) -> str:
 
 
 def as_xlsx(columns: Sequence[str], rows: Iterable[Iterable[object]], wide: int = 0) -> bytes:
-    """A workbook with one sheet."""
+    """Return an XLSX workbook with a single sheet. See ``as_workbook`` for ``wide``."""
     return as_workbook({"Sheet": (columns, rows)}, wide)
 
 
 def as_workbook(sheets: Mapping[str, Table], wide: int = 0, width: int = WIDTH) -> bytes:
-    """``sheets``: by name. All cells but ``int`` and ``Decimal`` are text, also identifiers of digits and what begins like a formula.
+    """Return an XLSX workbook with one worksheet for each name in ``sheets``.
 
-    ``wide``: the number of columns for people: wide enough to be read, and text for what they type, too.
+    All values except ``int`` and ``Decimal`` are written as text, including numeric identifiers and text that looks
+    like a formula.
+
+    The first ``wide`` columns are set to ``width`` for readability and formatted as text, so that values typed into
+    them stay text too.
     """
-    from xlsxwriter import Workbook  # noqa: PLC0415 - loaded only by a process that writes a workbook
+    from xlsxwriter import Workbook  # noqa: PLC0415 - loaded on first use
 
     out = io.BytesIO()
     with Workbook(out, {"in_memory": True}) as book:
         as_text = book.add_format({"num_format": TEXT_FORMAT})
-        as_number = book.add_format()  # without a format, a number would get that of its column
+        as_number = book.add_format()  # otherwise numbers inherit the column's text format
         for name, (columns, rows) in sheets.items():
             sheet = book.add_worksheet(name[:LONGEST_SHEET_NAME])
             if wide:
@@ -72,7 +76,7 @@ def as_workbook(sheets: Mapping[str, Table], wide: int = 0, width: int = WIDTH) 
 
 def _cell_text(value: str) -> str:
     text = clean_text(value, keep_spaces=True)
-    units = text.encode("utf-16-le")  # Excel counts in UTF-16
+    units = text.encode("utf-16-le")  # Excel measures length in UTF-16 code units
     if len(units) <= 2 * MOST_CHARACTERS:
         return text
     return units[: 2 * (MOST_CHARACTERS - len(SHORTENED))].decode("utf-16-le", "ignore") + SHORTENED

@@ -1,4 +1,4 @@
-"""Limits how often a caller can do something, and how many requests can write at the same time."""
+"""Rate limiting, and a limit on the number of concurrent write requests."""
 
 import asyncio
 import time
@@ -17,7 +17,7 @@ PATIENCE_SECONDS = 10
 
 
 class Limits:
-    """Counts per process, in memory. An unused allowance builds up to the full one (token bucket)."""
+    """An in-memory, per-process rate limiter that uses the token bucket algorithm."""
 
     def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
         self._clock = clock
@@ -25,7 +25,7 @@ class Limits:
         self._most_tracked = MOST_TRACKED
 
     def check(self, key: Hashable, most: int, seconds: int) -> None:
-        """Count one use of ``key``. Raises TooOften if there were ``most`` in about ``seconds``."""
+        """Count one use of ``key``. Raises TooOften if it exceeds the rate of ``most`` uses per ``seconds``."""
         now, pause = self._clock(), seconds / most
         full_at = max(self._full_at.get(key, now), now) + pause
         if full_at - now > seconds:
@@ -34,39 +34,40 @@ class Limits:
             self._full_at = {kept: at for kept, at in self._full_at.items() if at > now}
             self._most_tracked = max(
                 MOST_TRACKED, 2 * len(self._full_at)
-            )  # not for each use in a flood
+            )  # so that a flood does not trigger a cleanup on every call
         self._full_at[key] = full_at
 
     def give_back(self, key: Hashable, most: int, seconds: int) -> None:
-        """Do not count one use of ``key``. ``most`` and ``seconds``: as in ``check``."""
+        """Refund one use of ``key``. Pass the same ``most`` and ``seconds`` as to ``check``."""
         if key in self._full_at:
             self._full_at[key] -= seconds / most
 
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Quota:
-    """The dependency that limits how many requests a caller can send to its route in an hour. Name it after the access rule.
+    """A dependency that limits how many requests per hour each caller can send to a route.
 
-    An office that works for several members has the quota for each of them. Each process counts for itself.
+    List it after the access rule. A caller who represents several members has a separate quota for each. Each process
+    counts separately.
     """
 
     per_hour: int
 
     async def __call__(self, request: Request, actor: CurrentActor) -> None:
-        """Count the request. Raises TooOften."""
+        """Count the request against the caller's hourly quota. Raises TooOften if the quota is used up."""
         limits: Limits = request.app.state.limits
         limits.check((self, actor.subject, actor.member_id), self.per_hour, 3600)
 
 
 class Writers:
-    """Lets ``most`` requests write at the same time. The others wait without a database connection."""
+    """Limits the number of concurrent write requests to ``most``. Others wait without holding a database connection."""
 
     def __init__(self, most: int) -> None:
         self._places = asyncio.Semaphore(most)
 
     @asynccontextmanager
     async def slot(self) -> AsyncIterator[None]:
-        """Hold a place until the block ends. Raises TimeoutError if none is free in time."""
+        """Hold a write slot until the block exits. Raises TimeoutError if no slot becomes free in time."""
         async with asyncio.timeout(PATIENCE_SECONDS):
             await self._places.acquire()
         try:

@@ -1,6 +1,6 @@
-"""Completes the answer to a request with wrong values: each fault has its place, and all come in one answer.
+"""Reports all validation errors of a request in one response, each with its location.
 
-The answer keeps the type of the first fault. Only ``errors`` grows.
+The response keeps the type of the first error; further errors are only appended to ``errors``.
 """
 
 from collections.abc import Callable, Coroutine, Iterator, Mapping, Sequence
@@ -22,9 +22,10 @@ Handle = Callable[[Request], Coroutine[Any, Any, Response]]
 
 @dataclass(frozen=True, slots=True)
 class Rule:
-    """Marks a field of a body with a rule of the domain that needs only its value. ``check`` raises Invalid.
+    """An annotation that attaches a business rule to a request body field. ``check`` raises Invalid for a bad value.
 
-    It is asked only if the request is refused anyway, so the use case must still apply it.
+    The rule must depend only on the field's value and the rulebook. It is checked only when the request is already
+    being rejected, so the use case must still enforce it.
     """
 
     check: Callable[[Any, Rulebook], object]
@@ -35,7 +36,10 @@ KNOWN_SECTORS = Rule(lambda keys, rulebook: rulebook.check_sectors(keys, ""))
 
 
 def with_all_errors(handle: Handle, body: Any) -> Handle:
-    """``handle``, whose refusals of values are complete. ``body``: the type of its JSON body, or None."""
+    """Wrap a route handler so that a validation failure lists all invalid fields, each with its location.
+
+    ``body`` is the type of the route's JSON body, or None.
+    """
 
     async def respond(request: Request) -> Response:
         refusal: Refusal
@@ -59,7 +63,7 @@ def with_all_errors(handle: Handle, body: Any) -> Handle:
 
 
 def fields_of(kind: Any) -> Mapping[str, Any]:
-    """The fields of a body, which can be optional or a union. Empty for other types."""
+    """Return the Pydantic fields of a model type, which may be optional or a union. Empty for other types."""
     if isinstance(kind, type) and issubclass(kind, BaseModel):
         return kind.model_fields
     return {name: field for part in get_args(kind) for name, field in fields_of(part).items()}
@@ -68,7 +72,10 @@ def fields_of(kind: Any) -> Mapping[str, Any]:
 def _places_in(
     request: Request, body: Any, given: Mapping[str, Any], places: Sequence[str]
 ) -> list[str]:
-    """Those of ``places`` that the request has filled in. Without any, the first that its body could have."""
+    """Return the candidate error locations in ``places`` for which the request supplied a value.
+
+    If there are none, return the first location that is a field of the body model.
+    """
     sent = {f"?{name}" for name in request.query_params}
     sent |= {f"/{name}" for name, value in given.items() if value}
     possible = {f"/{name}" for name in fields_of(body)}
@@ -76,7 +83,9 @@ def _places_in(
 
 
 def _ruled(body: Any, given: Any, above: str = "") -> Iterator[tuple[str, Rule, Any]]:
-    """The values that have a rule and the right form, each with its pointer."""
+    """Yield ``(JSON pointer, rule, value)`` for each well-formed body value whose field is annotated with a
+    ``Rule``.
+    """
     for name, field in fields_of(body).items():
         if not isinstance(given, dict) or given.get(name) is None:
             continue
@@ -88,7 +97,7 @@ def _ruled(body: Any, given: Any, above: str = "") -> Iterator[tuple[str, Rule, 
 
 
 def _ask(rule: Rule, value: Any, rulebook: Rulebook, pointer: str, refusal: Refusal) -> None:
-    """Add to ``refusal`` what ``rule`` says against the value, unless its place is named already."""
+    """Check ``value`` against ``rule`` and append any errors to ``refusal``, unless the field already has an error."""
     if any(f"{error.get('pointer')}/".startswith(f"{pointer}/") for error in refusal.errors):
         return
     try:

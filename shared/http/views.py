@@ -1,4 +1,4 @@
-"""Base classes and common parts for response views, and examples for the API documentation."""
+"""Base classes and shared parts of response models ("views"), and example values for the API documentation."""
 
 from collections.abc import Callable, Sequence
 from datetime import date
@@ -20,17 +20,17 @@ LONG_AGO = "2026-03-10T04:00:00Z"
 
 
 def shown(example: dict[str, Any]) -> ConfigDict:
-    """The model configuration of a view with an ``example`` for the documentation. It forbids unknown fields."""
+    """Return the Pydantic config for a response model with an OpenAPI ``example``. It forbids unknown fields."""
     return ConfigDict(extra="forbid", json_schema_extra={"examples": [example]})
 
 
 def sent(example: dict[str, Any]) -> ConfigDict:
-    """The model configuration of a request body with an ``example`` for the documentation."""
+    """Return the Pydantic config for a request model with an OpenAPI ``example``."""
     return ConfigDict(json_schema_extra={"examples": [example]})
 
 
 class View(BaseModel):
-    """The base of all views. It forbids unknown fields."""
+    """The base class of all response models. It forbids unknown fields."""
 
     model_config = ConfigDict(extra="forbid")
 
@@ -38,14 +38,14 @@ class View(BaseModel):
     def __get_pydantic_json_schema__(
         cls, core_schema: CoreSchema, handler: GetJsonSchemaHandler, /
     ) -> JsonSchemaValue:
-        """Its schema allows unknown fields, because later releases add some."""
+        """Generate a JSON schema that allows unknown fields, because later releases may add fields."""
         schema = handler(core_schema)
         handler.resolve_ref_schema(schema).pop("additionalProperties", None)
         return schema
 
     @classmethod
     def from_row(cls, row: Any, **more: Any) -> Self:
-        """Create the view from a row with columns of the same names. ``more`` are the fields that the row does not have."""
+        """Build the model from the same-named columns of a database row. ``more`` supplies or overrides fields."""
         names, read = _columns(cls, tuple(more))
         more.update(zip(names, read(row), strict=True))
         return cls.model_validate(more)
@@ -55,7 +55,7 @@ class View(BaseModel):
 def _columns(
     view: type[View], given: tuple[str, ...]
 ) -> tuple[tuple[str, ...], Callable[[Any], Sequence[Any]]]:
-    """The fields of ``view`` that are not ``given``, and a function that reads them from a row."""
+    """Return the names of the model's fields that are not in ``given``, and a function that reads them from a row."""
     names = tuple(name for name in view.model_fields if name not in given)
     if len(names) > 1:
         return names, attrgetter(*names)  # three times faster than getattr for each name
@@ -63,19 +63,18 @@ def _columns(
 
 
 class SubjectOut(View):
-    """A person or machine, identified by the claims ``iss`` and ``sub`` of its tokens."""
+    """A person or system, identified by the `iss` and `sub` claims of its access tokens."""
 
     issuer: str
     sub: str
 
     @classmethod
     def of(cls, subject: Subject) -> "SubjectOut":
-        """The view of ``subject``."""
         return cls(issuer=subject.issuer, sub=subject.sub)
 
 
 class BasisOut(View):
-    """The rulebook entry from which a number was computed."""
+    """The rulebook entry, and the article behind it, from which a value was calculated."""
 
     rule: str
     article: str
@@ -83,11 +82,10 @@ class BasisOut(View):
 
     @classmethod
     def of(cls, basis: Basis) -> "BasisOut":
-        """The view of ``basis``."""
         return cls(rule=basis.rule, article=basis.article, rulebook_version=basis.rulebook_version)
 
 
 class DeadlineOut(BasisOut):
-    """The last day of a term, and the rulebook entry that sets the term."""
+    """A deadline, with the rulebook entry that sets it. `on` is the last day of the period."""
 
     on: date

@@ -1,4 +1,4 @@
-"""Shows actions that a rule withholds from the caller: why, and who can take them."""
+"""Response models for actions that a rule bars the caller from taking, with the reason and who can act instead."""
 
 from collections.abc import Sequence
 from typing import Annotated, Any
@@ -13,34 +13,39 @@ from shared.kernel.text import Text
 
 
 class SentenceOut(View):
-    """Words for people, in Chinese and English."""
+    """A human-readable text in Chinese and English."""
 
     zh: str
     en: str
 
 
 class WithheldOut(View):
-    """An action that waits for another person, because a rule keeps it from you."""
+    """An action that a rule bars you from taking, so that another person has to take it."""
 
     action: str
-    code: Annotated[str, Field(description="The code of the rule's error.")]
+    code: Annotated[str, Field(description="The error code of the rule that bars you.")]
     reason: SentenceOut
     who_can: SentenceOut
 
     @classmethod
     def all_of(cls, withheld: Withheld) -> "list[WithheldOut]":
-        """The views of ``withheld``."""
+        """Convert a mapping of barred actions and their errors to a list of response models."""
         return [cls(action=action, **_told(refusal)) for action, refusal in withheld.items()]
 
 
 WithheldActions = Annotated[
     Sequence[WithheldOut],
-    Field(description="What a rule keeps from you, why, and who can do it."),
+    Field(
+        description="The actions that a rule bars you from taking, each with the reason and who can take it instead."
+    ),
 ]
 
 
 def leads_to(refusal: Refusal, role: Role) -> dict[str, Any]:
-    """The ``openapi_extra`` of an action after which ``refusal`` withholds a later one from an author with ``role``."""
+    """Return the ``openapi_extra`` for a route whose caller, if they have ``role``, is then barred from a later action.
+
+    ``refusal`` is the error that the later action would raise.
+    """
     return {"x-withholds": {"from": role.value, **_told(refusal)}}
 
 

@@ -1,7 +1,8 @@
-"""Joins the OpenAPI documents of the services into ``/openapi.json``, from which clients are generated.
+"""Merges the services' OpenAPI documents into ``/openapi.json``, from which API clients are generated.
 
-The document of a service says exactly what this release sends, in the names and forms that were released. The joined one says
-what a program can rely on in later releases, too, in forms that the common generators understand.
+Each service's own document describes exactly what this release sends, with the released names and schemas. The merged
+document describes what a client can also rely on in later releases, using only constructs that common code generators
+support.
 """
 
 from collections.abc import Mapping
@@ -11,14 +12,13 @@ from shared.http.docs.json_schema import NULL, SCHEMAS, Schema, changed, name_in
 from shared.http.problems import MEDIA_TYPE
 
 JSON = "application/json"
-DESCRIPTION = """All services in one document, for generators of clients. `/docs` says how to get a token.
-
-Later releases add fields, values and error codes. So responses allow unknown fields, and list the values of this release in \
-`x-extensible-enum`. For Go, give openapi-generator `-p disallowAdditionalPropertiesIfNotPresent=false`."""
+DESCRIPTION = """The API of all services in one document, for generating clients. See `/docs` for how to get an access token.
+Later releases may add fields, enum values and error codes. Response schemas therefore allow unknown fields, and list the current enum values in \
+`x-extensible-enum`. For Go, run openapi-generator with `-p disallowAdditionalPropertiesIfNotPresent=false`."""
 
 
 def joined(documents: Mapping[str, Schema], title: str) -> Schema:
-    """One document for the ``documents`` of these services."""
+    """Merge the services' OpenAPI ``documents``, keyed by service name, into one document."""
     parts = _with_unique_names({name: _plain(one) for name, one in documents.items()})
     schemas = {name: one for part in parts for name, one in _schemas(part).items()}
     paths = {path: item for part in parts for path, item in part["paths"].items()}
@@ -47,7 +47,7 @@ def _schemas(document: Schema) -> dict[str, Schema]:
 
 
 def _with_unique_names(documents: Mapping[str, Schema]) -> list[Schema]:
-    """A name that means different things gets the service in front: ``CasesReceiptOut``."""
+    """Prefix schema names that clash between services with the service name, as in ``CasesReceiptOut``."""
     named = [pair for document in documents.values() for pair in _schemas(document).items()]
     last = dict(named)
     clashing = {name for name, schema in named if schema != last[name]}
@@ -59,7 +59,7 @@ def _with_unique_names(documents: Mapping[str, Schema]) -> list[Schema]:
         renamed[service] = changed(document, partial(_referring_to, names))
         schemas = {names.get(name, name): one for name, one in _schemas(renamed[service]).items()}
         renamed[service]["components"]["schemas"] = schemas
-    return _with_unique_names(renamed)  # what refers to these names can differ by now
+    return _with_unique_names(renamed)  # schemas that refer to renamed ones may now clash too
 
 
 def _referring_to(names: Mapping[str, str], schema: Schema) -> Schema:
@@ -68,15 +68,15 @@ def _referring_to(names: Mapping[str, str], schema: Schema) -> Schema:
 
 
 def _plain(document: Schema) -> Schema:
-    """A copy without what generators turn into code that does not compile."""
+    """Return a copy of an OpenAPI document without the constructs that make generated clients fail to compile."""
     enums = {name: schema for name, schema in _schemas(document).items() if "enum" in schema}
 
     def plain(schema: Schema) -> Schema:
-        # In Go, the values of all named enums would be constants of one package.
+        # Inline named enums: in Go, all their values would become constants in one package.
         if name_in(schema) in enums:
             schema = enums[name_in(schema)] | schema
             del schema["$ref"]
-        schema.pop("title", None)  # it would name a class, such as Java's own `Level`
+        schema.pop("title", None)  # would become a class name, and can clash with Java's `Level`
         if schema.get("type") == "integer" and "exclusiveMaximum" in schema:
             schema["maximum"] = int(schema.pop("exclusiveMaximum")) - 1  # 2**31 needs 33 bits
         if schema.get("in") == "path" and "anyOf" in schema["schema"]:
@@ -88,7 +88,10 @@ def _plain(document: Schema) -> Schema:
 
 
 def _without_choice(schema: Schema) -> Schema:
-    """Generators tell the forms of a choice apart by their types. So two lists become one list, and two texts one text."""
+    """Collapse an ``anyOf`` of several array schemas, or of several string schemas, into a single schema.
+
+    Code generators can distinguish alternatives only by their type.
+    """
     forms = [form for form in schema["anyOf"] if form != NULL]
     types = [form.get("type") for form in forms]
     one: Schema
@@ -106,7 +109,7 @@ def _without_choice(schema: Schema) -> Schema:
 
 
 def _open(schema: Schema) -> Schema:
-    """A schema of what a program gets, which allows further fields and values."""
+    """Make a response schema forward-compatible by allowing unknown fields and enum values."""
     if schema.get("additionalProperties") is False:
         del schema["additionalProperties"]
     if "enum" in schema:
@@ -118,7 +121,10 @@ def _open(schema: Schema) -> Schema:
 
 
 def _for_programs(operation: Schema) -> None:
-    """Leave each response one type, so that a client need not ask whether it got JSON or a spreadsheet."""
+    """Reduce each response of an operation to one type, so that generated clients have a single return type.
+
+    Otherwise a client would have to check whether it received JSON or a spreadsheet.
+    """
     for response in operation["responses"].values():
         if not response.get("headers"):
             response.pop("headers", None)
@@ -127,7 +133,9 @@ def _for_programs(operation: Schema) -> None:
             content[MEDIA_TYPE] = {"schema": {"$ref": f"{SCHEMAS}Problem"}}
         elif JSON in content and len(content) > 1:
             others = ", ".join(f"`{type_}`" for type_ in content if type_ != JSON)
-            response["description"] += f"\n\nThe header `Accept` can also ask for {others}."
+            response["description"] += (
+                f"\n\nAlso available as {others}, through the `Accept` header."
+            )
             response["content"] = {JSON: content[JSON]}
-    if parameters := operation.pop("parameters", ()):  # OpenAPI ignores a parameter `Accept`
+    if parameters := operation.pop("parameters", ()):  # OpenAPI ignores an `Accept` parameter
         operation["parameters"] = [one for one in parameters if one["name"].lower() != "accept"]

@@ -1,4 +1,4 @@
-"""Walks through the JSON schemas of an OpenAPI document."""
+"""Helpers for traversing and transforming the JSON schemas in an OpenAPI document."""
 
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
@@ -9,18 +9,18 @@ SCHEMAS = "#/components/schemas/"
 NULL = {"type": "null"}
 
 _VALUES = {"example", "examples", "default", "const", "enum"}
-"""Keywords whose content is data, although it can look like a schema."""
+"""JSON Schema keywords whose values are literal data, and must not be traversed as schemas."""
 
 
 def changed(part: Any, change: Callable[[Schema], Schema]) -> Any:
-    """A copy of ``part`` in which ``change`` has replaced each object, the inner ones first."""
+    """Return a copy of the JSON value ``part`` with ``change`` applied to every object, innermost first."""
     if isinstance(part, list):
         return [changed(one, change) for one in part]
     if not isinstance(part, dict):
         return part
     copy = {}
     for word, value in part.items():
-        if word in ("properties", "responses"):  # their keys are names, such as `default`
+        if word in ("properties", "responses"):  # keys here are names, even `default`
             copy[word] = {name: changed(one, change) for name, one in value.items()}
         else:
             copy[word] = value if word in _VALUES else changed(value, change)
@@ -28,7 +28,7 @@ def changed(part: Any, change: Callable[[Schema], Schema]) -> Any:
 
 
 def objects_in(part: Any) -> list[Schema]:
-    """Copies of all objects in ``part``: schemas, parameters, responses and so on."""
+    """Return copies of all JSON objects nested in ``part``, such as schemas, parameters and responses."""
     found: list[Schema] = []
 
     def note(one: Schema) -> Schema:
@@ -40,12 +40,12 @@ def objects_in(part: Any) -> list[Schema]:
 
 
 def name_in(schema: Schema) -> str:
-    """The name of the schema to which ``schema`` refers, or an empty text."""
+    """Return the schema name that the ``$ref`` of ``schema`` points to, or an empty string if it has no ``$ref``."""
     return str(schema.get("$ref", "")).removeprefix(SCHEMAS)
 
 
 def used_by(part: Any, schemas: Mapping[str, Schema]) -> set[str]:
-    """The names of the ``schemas`` to which ``part`` refers, directly or not."""
+    """Return the names of the ``schemas`` that ``part`` references, directly or transitively."""
     names: set[str] = set()
     while new := {name_in(one) for one in objects_in(part)} - names - {""}:
         names |= new
@@ -54,7 +54,10 @@ def used_by(part: Any, schemas: Mapping[str, Schema]) -> set[str]:
 
 
 def with_nulls(example: Any, schema: Schema, schemas: Mapping[str, Schema]) -> Any:
-    """``example`` with each required field that it lacks and that can be null. FastAPI takes all nulls out of a document."""
+    """Return ``example`` with null added for every missing field that is required and nullable.
+
+    This is needed because FastAPI strips all nulls from the OpenAPI document.
+    """
     forms = [form for form in _forms(schema, schemas) if form != NULL]
     if isinstance(example, list):
         items = {"anyOf": [form.get("items", {}) for form in forms]}
@@ -63,7 +66,7 @@ def with_nulls(example: Any, schema: Schema, schemas: Mapping[str, Schema]) -> A
         return example
     for form in sorted(
         forms, key=lambda form: len(form.get("properties", ()))
-    ):  # the closest first
+    ):  # closest match first
         fields = form.get("properties", {})
         if example.keys() <= fields.keys():
             absent = (name for name in form.get("required", ()) if name not in example)

@@ -1,4 +1,4 @@
-"""Adds the common parts to the OpenAPI documents: problem responses, idempotency keys, authentication."""
+"""Adds the common parts to each service's OpenAPI document: error responses, idempotency keys, authentication."""
 
 from collections import defaultdict
 from typing import Any
@@ -33,42 +33,45 @@ PROBLEM_SCHEMA: dict[str, Any] = {
         "type": {
             "type": "string",
             "format": "uri",
-            "description": "The URL of a page that explains the problem.",
+            "description": "The URL of a page that explains the error.",
         },
         "title": {
             "type": "string",
-            "description": "A short text in the language of the caller (zh-CN or en).",
+            "description": "A short summary of the error, in the caller's language (zh-CN or en).",
         },
         "status": {"type": "integer"},
         "detail": {
             "type": "string",
-            "description": "An explanation for people, in the same language.",
+            "description": "A human-readable explanation, in the caller's language.",
         },
-        "code": {"type": "string", "description": "A stable code for programs."},
+        "code": {"type": "string", "description": "A stable, machine-readable error code."},
         "request_id": {"type": "string"},
         "errors": {
             "type": "array",
-            "description": "What is wrong, place by place.",
+            "description": "The individual errors, each with its location in the request.",
             "items": {
                 "type": "object",
                 "required": ["code", "message"],
                 "properties": {
                     "pointer": {
                         "type": "string",
-                        "description": "A JSON pointer to the place in the request body.",
+                        "description": "A JSON pointer to the invalid value in the request body.",
                     },
                     "parameter": {
                         "type": "string",
-                        "description": "The query parameter, header or part of the path, if it is not in the body.",
+                        "description": "The name of the invalid query parameter, header or path parameter, if the error is not in the body.",
                     },
                     "line": {
                         "type": "integer",
-                        "description": "The line, if the body contains a text of many lines.",
+                        "description": "The line number, if the error is in a multi-line text in the request body.",
                     },
-                    "code": {"type": "string", "description": "A stable code for programs."},
+                    "code": {
+                        "type": "string",
+                        "description": "A stable, machine-readable error code.",
+                    },
                     "message": {
                         "type": "string",
-                        "description": "What is wrong, in the language of the caller.",
+                        "description": "A description of the error, in the caller's language.",
                     },
                 },
             },
@@ -89,13 +92,13 @@ _SPREADSHEET = {
     "name": "accept",
     "in": "header",
     "required": False,
-    "description": f"If it prefers `{CSV}` or the type of an XLSX workbook to JSON, the response is a spreadsheet with all items that match.",
+    "description": f"Request `{CSV}` or the XLSX media type instead of JSON to get all matching items as a spreadsheet.",
     "schema": {"type": "string", "default": ""},
 }
 _BINARY = {"schema": {"type": "string", "format": "binary"}}
 _HEADERS = {
     "ETag": {
-        "description": "The version of the response. Send it as `If-Match` or `If-None-Match`.",
+        "description": "The version of the response. Send it in `If-Match` or `If-None-Match`.",
         "schema": {"type": "string"},
     },
     "Location": {
@@ -105,13 +108,13 @@ _HEADERS = {
 }
 _PROBLEM = {"$ref": "#/components/schemas/Problem"}
 _ANY_PROBLEM = {
-    "description": "A problem that every operation can have, such as a malformed or too large request.",
+    "description": "An error that any operation can return, for example because the request is malformed or too large.",
     "content": {MEDIA_TYPE: {"schema": _PROBLEM}},
 }
 
 
 def describe(app: FastAPI) -> None:
-    """Extend the OpenAPI document of ``app``. It is generated at the first request."""
+    """Make ``app`` add the common parts to its OpenAPI document, which is generated on first use."""
     generate = app.openapi
 
     def openapi() -> dict[str, Any]:
@@ -155,7 +158,7 @@ def _complete_operations(paths: dict[str, Any], app: FastAPI) -> None:
         ignores_token = route.allowed.public and is_unrecorded
         errors = route.errors | _approval_errors(route, of_approved)
         errors |= _input_errors(operation) | {Unavailable}
-        if not ignores_token:  # each caller with a token has a rate limit
+        if not ignores_token:  # every authenticated caller is rate-limited
             errors.add(TooOften)
         _describe_success(operation, route, method)
         if method == "POST" and not is_unrecorded:
@@ -163,12 +166,16 @@ def _complete_operations(paths: dict[str, Any], app: FastAPI) -> None:
             operation.setdefault("parameters", []).append(_OPTIONAL_KEY)
         _describe_errors(operation, errors)
         operation["security"] = [{}] if route.allowed.public else []
-        if not ignores_token:  # on a public route, a token can show more
+        if not ignores_token:  # a public route may return more to authenticated callers
             operation["security"].append({"token": []})
 
 
 def _approval_errors(route: ServiceRoute, of_approved: Errors) -> Errors:
-    """The errors of the two-person rule. The same request from a second officer counts as the approval."""
+    """Return the error classes that two-person approval adds to a route.
+
+    An identical request from a second officer counts as the approval, so the route can also return the errors of
+    approving.
+    """
     if route.declaration.runs_approved:
         return of_approved
     if not route.declaration.approval:
@@ -178,7 +185,10 @@ def _approval_errors(route: ServiceRoute, of_approved: Errors) -> Errors:
 
 
 def _input_errors(operation: dict[str, Any]) -> Errors:
-    """The errors for malformed input. FastAPI has added its own 422 response if there is any input to validate."""
+    """Remove FastAPI's default 422 response from ``operation``, and return the error classes for malformed input.
+
+    FastAPI adds that response only if the operation has input to validate.
+    """
     is_validated = operation["responses"].pop("422", None)
     if "requestBody" in operation:
         return {BodyUnreadable, InvalidRequest}
@@ -198,7 +208,7 @@ def _describe_success(operation: dict[str, Any], route: ServiceRoute, method: st
 
 
 def _describe_errors(operation: dict[str, Any], errors: Errors) -> None:
-    """Add one response for each status, which lists its error codes."""
+    """Add one response per HTTP status to ``operation``, listing the error codes with that status."""
     titles: dict[int, dict[str, str]] = defaultdict(dict)
     for error in sorted(errors, key=lambda error: (status_of(error), error.code)):
         titles[status_of(error)][error.code] = error.title.en

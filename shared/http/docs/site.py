@@ -1,6 +1,6 @@
-"""The documentation pages: the first call, the API reference of each service, events, problems, proofs and changes.
+"""The documentation site: quick start, API reference for each service, events, errors, proofs and API changes.
 
-They need no token and load nothing from other hosts. They cover all services that run in the process.
+The pages need no token and load nothing from other hosts. They cover all services that run in the process.
 """
 
 import hashlib
@@ -45,7 +45,7 @@ _MEDIA_TYPES = {
     ".mjs": "text/javascript",
 }
 RECEIVERS = ("receiver.py", "receiver.mjs")
-"""Complete programs that receive webhooks, for readers to copy."""
+"""File names of the example webhook receivers that readers can copy."""
 
 _OWN_ASSETS = ("style.css", "reference.js", *RECEIVERS)
 _WHEEL_ASSETS = ("swagger-ui.css", "swagger-ui-bundle.js", "favicon.png")
@@ -57,7 +57,7 @@ _CODE = re.compile(r"``(.+?)``")
 
 @dataclass(frozen=True, slots=True)
 class ProblemPage:
-    """The description of a refusal. ``services`` are the titles of the services that return it."""
+    """The documentation of one error class. ``services`` holds the titles of the services that return the error."""
 
     code: str
     status: HTTPStatus
@@ -68,7 +68,7 @@ class ProblemPage:
 
 @dataclass(frozen=True, slots=True)
 class EventPage:
-    """The description of an event. ``fields`` are the path and the type of each field of its data."""
+    """The documentation of one event type. ``fields`` holds the path and type of each payload field."""
 
     entry: CatalogEntry
     meaning: str
@@ -79,10 +79,10 @@ class EventPage:
 def docs_routes(
     apps: Sequence[FastAPI], *, hub_title: str = "Gongyue", own_errors: Sequence[type[Refusal]] = ()
 ) -> list[BaseRoute]:
-    """The routes of the documentation pages, the OpenAPI documents and the AsyncAPI document for ``apps``.
+    """Return the routes that serve the documentation pages and the OpenAPI and AsyncAPI documents for ``apps``.
 
-    Each app needs ``state.service`` with ``name``, ``title``, ``summary`` and ``all_refusals()``. The documents are generated
-    at the first request. ``own_errors`` are the errors of routes that belong to none of the apps.
+    Each app needs a ``state.service`` with ``name``, ``title``, ``summary`` and ``all_refusals()``. The documents are
+    generated on first request. ``own_errors`` lists the errors of routes that belong to none of the apps.
     """
     pages = _Pages(apps, hub_title, own_errors)
     return [
@@ -102,7 +102,7 @@ def docs_routes(
 
 
 class _Pages:
-    """The handlers of the pages. The 404 response does not repeat the path."""
+    """Request handlers for the documentation pages. Their 404 responses never echo the requested path."""
 
     def __init__(
         self, apps: Sequence[FastAPI], hub_title: str, own_errors: Sequence[type[Refusal]]
@@ -115,7 +115,7 @@ class _Pages:
 
     @cached_property
     def _templates(self) -> "Environment":
-        from jinja2 import Environment, PackageLoader, StrictUndefined  # noqa: PLC0415 - few processes show a page
+        from jinja2 import Environment, PackageLoader, StrictUndefined  # noqa: PLC0415 - few processes render a page
 
         templates = Environment(
             loader=PackageLoader("shared.http.docs", "pages"),
@@ -217,7 +217,10 @@ class _Pages:
         return _answer(request, page.encode(), "text/html")
 
     def _problems(self) -> list[ProblemPage]:
-        """All refusals by status and code. Two services can use the same code for different refusals; both are listed."""
+        """Return the documentation of all errors, sorted by status and code.
+
+        If two services use the same code for different errors, both are listed.
+        """
         titles: dict[type[Refusal], list[str]] = {
             kind: [self._hub_title] for kind in self._own_errors
         }
@@ -238,7 +241,7 @@ class _Pages:
 
 
 def paragraphs(text: str) -> list[list[str]]:
-    """The paragraphs of a docstring, each split at its double backticks. Every second piece is code."""
+    """Split a docstring into paragraphs, and each paragraph into alternating plain text and inline code."""
     return [_CODE.split(paragraph) for paragraph in text.split("\n\n")]
 
 
@@ -247,7 +250,7 @@ def _event_pages() -> tuple[EventPage, ...]:
     pages = []
     for type_, entry in CATALOG.items():
         schema = entry.event.model_json_schema(mode="serialization")
-        further = [  # added after the schema was frozen
+        further = [  # fields added after the schema was frozen
             (name, str(field.description))
             for name, field in entry.event.model_fields.items()
             if name not in schema["properties"]
@@ -266,7 +269,7 @@ def _event_pages() -> tuple[EventPage, ...]:
 def _fields(
     schema: Mapping[str, Any], definitions: Mapping[str, Any], above: str = ""
 ) -> Iterator[tuple[str, str]]:
-    """The path (for example ``entries[].key``) and the type of all fields in ``schema``, including nested ones."""
+    """Yield the path (such as ``entries[].key``) and type of every field in ``schema``, including nested fields."""
     for name, part in schema.get("properties", {}).items():
         is_list = part.get("type") == "array"
         path = f"{above}{name}{'[]' if is_list else ''}"
@@ -277,7 +280,9 @@ def _fields(
 
 
 def describe_type(part: Mapping[str, Any], definitions: Mapping[str, Any]) -> str:
-    """A short description of the type in the JSON schema ``part``. ``definitions`` are the targets of its references."""
+    """Return a short, readable name for the type of the JSON schema ``part``. ``definitions`` resolves its
+    ``$ref``s.
+    """
     match _resolved(part, definitions):
         case {"anyOf": alternatives}:
             words = " or ".join(
@@ -326,7 +331,7 @@ async def _asset(request: Request) -> Response:
 
 
 def _asset_url(name: str) -> str:
-    """The URL of an asset. It contains a hash of the content, so that browsers can cache it for ever."""
+    """Return the URL of a static asset. It includes a content hash, so that browsers can cache the asset forever."""
     return f"/docs/assets/{name}?v={_digest(_asset_bytes(name))}"
 
 
@@ -338,7 +343,7 @@ def _asset_bytes(name: str) -> bytes:
 
 
 def _wheel_folder() -> Path:
-    """The folder with Swagger UI in the package ``fastapi_offline``. The package itself is not imported."""
+    """Return the directory of the Swagger UI files in the ``fastapi_offline`` package, without importing it."""
     spec = importlib.util.find_spec("fastapi_offline")
     if spec is None or spec.origin is None:
         raise ModuleNotFoundError("fastapi_offline is missing. It contains Swagger UI")

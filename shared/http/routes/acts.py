@@ -1,4 +1,4 @@
-"""The routes on which officers and units read who changed what."""
+"""Audit log routes, where officers and members can see who changed what."""
 
 from datetime import datetime
 from functools import cache
@@ -17,7 +17,9 @@ from shared.kernel.actor import Role, Scope
 
 
 class ActOut(View):
-    """A change that a request made. ``member_id``: the member for which the caller acted, if any."""
+    """An audit log entry for a request that changed data. `member_id` is the member that the caller acted for, if
+    any.
+    """
 
     id: str
     object: Literal["act"] = "act"
@@ -32,34 +34,45 @@ class ActOut(View):
 
 @cache
 def acts_router(service: str, *readers: Role) -> APIRouter:
-    """The routes ``/operations/{service}/acts``, for the secretary, the authority and ``readers``. A unit reads its own."""
+    """Build the audit log routes at ``/operations/{service}/acts``.
+
+    The secretary, the supervising authority and the ``readers`` roles can read the whole log. A member can read its own
+    entries.
+    """
     router = APIRouter(
         prefix=f"/operations/{service}", route_class=ServiceRoute, tags=["operations"]
     )
     officers = role(Role.SECRETARY, Role.AUTHORITY, *readers)
     with_unit = Access(roles=officers.roles, scope=Scope.ALL, own="member_id", former=True)
 
-    @router.get("/acts", dependencies=[Depends(officers)], summary="Who changed what")
+    @router.get("/acts", dependencies=[Depends(officers)], summary="List audit log entries")
     async def list_acts(
         db: CurrentReader,
         pager: CurrentPager,
         resource: Annotated[
             str,
             Query(
-                max_length=200, description="The beginning of a path, such as `/v1/members/mem_…`."
+                max_length=200,
+                description="Only entries whose resource path starts with this prefix, such as `/v1/members/mem_…`.",
             ),
         ] = "",
     ) -> Page[ActOut]:
-        """All successful changes, latest first. Votes, and the reading and acknowledging of notices are not recorded."""
+        """Lists all successful changes, newest first. Casting votes, and reading or acknowledging notices, are not
+        logged.
+        """
         return await pager.page(db, ACTS, _act, resource=resource)
 
     @router.get(
-        "/acts/{member_id}", dependencies=[Depends(with_unit)], summary="Who did what for a unit"
+        "/acts/{member_id}",
+        dependencies=[Depends(with_unit)],
+        summary="List a member's audit log entries",
     )
     async def list_acts_for_unit(
         member_id: Annotated[str, id_path("mem")], db: CurrentReader, pager: CurrentPager
     ) -> Page[ActOut]:
-        """The changes that its representatives made, latest first. What officers did about the unit is not among them."""
+        """Lists the changes made by the member's representatives, newest first. Changes that officers made concerning
+        the member are not included.
+        """
         return await pager.page(db, OF_UNIT, _act, member_id=member_id)
 
     return router

@@ -1,4 +1,7 @@
-"""The routes ``/v1/<service>-agenda``: each service lists what falls due in its part. Pages and calendars join the parts."""
+"""The ``/v1/<service>-agenda`` routes, which list a service's upcoming deadlines.
+
+Portal pages and calendar feeds combine the agendas of all services.
+"""
 
 from collections.abc import Awaitable, Callable, Iterable, Sequence
 from dataclasses import replace
@@ -28,37 +31,37 @@ DEFAULT_LIMIT, MOST = 100, 500
 RANDOM = r"^[A-Za-z0-9_-]{43}$"
 
 Coming = Callable[[Reader, Actor, Span], Awaitable[Sequence[Due]]]
-"""What falls due, as far as a caller can see it. It can contain more than the span."""
+"""A function that returns the upcoming deadlines visible to a caller. It may include some outside the ``Span``."""
 
 Limit = Annotated[
     int,
     Query(
         ge=1,
         le=MOST,
-        description="The maximum number of items. There are more if these end at the same time.",
+        description="The maximum number of items. It is exceeded if further items have the same deadline as the last one.",
     ),
 ]
 After = Annotated[
     Annotated[AwareDatetime, NOT_A_NUMBER] | None,
-    Query(description="`until` of the previous answer, to get what falls due later."),
+    Query(description="The `until` value from the previous response, to get later deadlines."),
 ]
 About = Annotated[
     str | None,
     Query(
         pattern=r"^[a-z-]{1,30}/[a-z0-9_]{1,60}$",
-        description="Only what concerns one object: its path below `/v1`, such as `disputes/dsp_…`.",
+        description="Only deadlines for this resource, given as a path relative to `/v1`, such as `disputes/dsp_…`.",
     ),
 ]
 Overdue = Annotated[
     bool,
     Query(
-        description="Also the duties that stay after their term until they are done. See `then`."
+        description="Also include overdue tasks, which stay on the agenda until they are done. See `then`."
     ),
 ]
 
 
 class OpenCalendar(Body):
-    """The secret of a calendar address: 32 random bytes in URL-safe base64, without padding."""
+    """The secret for a calendar feed URL: 32 random bytes in URL-safe base64, without padding."""
 
     model_config = sent({"secret": "n4bQgYhMfWWaL-qgxVrQFaO_TxsrC4Is0V1sFbDwCgg"})
 
@@ -66,21 +69,28 @@ class OpenCalendar(Body):
 
 
 class DueOut(BasisOut):
-    """A deadline, and what happens by itself if nobody acts before its end."""
+    """A deadline, and what happens automatically if it passes without action."""
 
     url: str
     title_zh: str | None
     title_en: str | None
-    due_on: Annotated[date, Field(description="The last day.")]
+    due_on: Annotated[date, Field(description="The due date, which is the last day to act.")]
     ends_at: datetime
-    binds: Annotated[list[str], Field(description="Who must act or can act until then.")]
-    is_mine: Annotated[bool, Field(description="True if this includes you or your unit.")]
+    binds: Annotated[
+        list[str],
+        Field(description="The roles or participants that must or may act by the deadline."),
+    ]
+    is_mine: Annotated[
+        bool, Field(description="True if `binds` includes you or the member that you act for.")
+    ]
     then: Annotated[
         str | None,
         Field(
-            description="What the service does then. Null: only the chance to act is over. "
-            "`review`: nothing; a person says whether it is done. "
-            "`waiting`, `second_officer` (only with `overdue=true`): nothing; the item stays until it is done, also after its last day."
+            description=(
+                "What the service does when the deadline passes. Null: nothing, but the action is no longer possible. "
+                "`review`: nothing; a person confirms whether the task is done. "
+                "`waiting`, `second_officer` (only with `overdue=true`): nothing; the item stays until it is done, even after its due date."
+            )
         ),
     ]
     reminders: list[datetime]
@@ -88,14 +98,16 @@ class DueOut(BasisOut):
     waits_for: Annotated[
         str | None,
         Field(
-            description="Set if it is not your turn, also if `is_mine` is true. Who or what comes first: `other_party`, "
-            "`mediator_pool`, the `opening` of a ballot, an `other_proposal`, or only `time`."
+            description=(
+                "What the item is waiting for, if it is not your turn yet (even if `is_mine` is true): `other_party`, "
+                "`mediator_pool`, the `opening` of a ballot, an `other_proposal`, or just `time`."
+            )
         ),
     ] = None
 
 
 class AgendaOut(View):
-    """Everything that falls due until ``until``, the next first."""
+    """All deadlines up to `until`, earliest first."""
 
     model_config = shown(
         {
@@ -124,31 +136,39 @@ class AgendaOut(View):
     object: Literal["agenda"] = "agenda"
     until: datetime
     has_more: Annotated[
-        bool, Field(description="True if more follows. Send `until` as `after` to get it.")
+        bool,
+        Field(description="True if there are more items. Pass `until` as `after` to get them."),
     ]
     items: list[DueOut]
 
 
 def agenda_router(service: str, allowed: Access, coming: Coming) -> APIRouter:
-    """The agenda of ``service`` for the callers that are ``allowed``, and their calendars."""
+    """Build a service's agenda and calendar feed routes, for the callers that ``allowed`` accepts."""
     router = APIRouter(
         prefix=f"/v1/{service}-agenda", tags=["See what falls due"], route_class=ServiceRoute
     )
     own = [Depends(allowed)]
 
-    @router.get("", name=f"read_{service}_agenda", summary="What falls due", dependencies=own)
+    @router.get(
+        "", name=f"read_{service}_agenda", summary="List upcoming deadlines", dependencies=own
+    )
     async def read_agenda(
         db: CurrentReader,
         actor: CurrentActor,
         public_url: PublicUrl,
         days: Annotated[int, Query(ge=1, le=366)] = DAYS,
-        mine: Annotated[bool, Query(description="Only what you or your unit can act on.")] = False,
+        mine: Annotated[
+            bool,
+            Query(description="Only items that you or the member that you act for can act on."),
+        ] = False,
         limit: Limit = DEFAULT_LIMIT,
         after: After = None,
         about: About = None,
         overdue: Overdue = False,
     ) -> AgendaOut:
-        """What happens in the next days if nobody acts, as far as you can see it."""
+        """Lists the deadlines visible to you in the next `days` days, and what happens if each passes without
+        action.
+        """
         until = await _end_of_day(db, days)
         span = Span(until, limit, after or LONG_AGO, mine, about, overdue)
         return _agenda(span, await coming(db, actor, span), public_url, db)
@@ -158,27 +178,36 @@ def agenda_router(service: str, allowed: Access, coming: Coming) -> APIRouter:
 
 
 def _add_calendar(router: APIRouter, service: str, allowed: Access, coming: Coming) -> None:
-    # An officer keeps the address when the roles change, so each service must know it.
+    # An officer's calendar URL stays the same when their roles change, so every service must accept all roles here.
     owners = replace(allowed, roles=TOKEN_ROLES)
     own: dict[str, Any] = {"status_code": 204, "dependencies": [Depends(owners)]}
     everyone = [Depends(PUBLIC_ACCESS)]
 
-    @router.put("/calendar", name=f"open_{service}_calendar", summary="Open a calendar", **own)
+    @router.put(
+        "/calendar",
+        name=f"open_{service}_calendar",
+        summary="Create or replace your calendar feed",
+        **own,
+    )
     async def open_own_calendar(
         body: OpenCalendar, tx: CurrentTransaction, actor: CurrentActor
     ) -> None:
-        """Programs can read it at `calendar/{secret}` without a token. Your previous secret ends."""
+        """Creates a feed of your deadlines that calendar clients can read at `calendar/{secret}` without a token. Your
+        previous secret stops working.
+        """
         await open_calendar(tx, actor, body.secret)
 
-    @router.delete("/calendar", name=f"end_{service}_calendar", summary="End a calendar", **own)
+    @router.delete(
+        "/calendar", name=f"end_{service}_calendar", summary="Delete your calendar feed", **own
+    )
     async def end_own_calendar(tx: CurrentTransaction, actor: CurrentActor) -> None:
-        """Its secret is no longer valid."""
+        """Deletes your calendar feed. Its secret stops working."""
         await end_calendar(tx, actor)
 
     @router.get(
         "/calendar/{secret}",
         name=f"read_{service}_calendar",
-        summary="Read a calendar",
+        summary="Get the deadlines in a calendar feed",
         dependencies=everyone,
     )
     @declares(NotFound)
@@ -190,9 +219,10 @@ def _add_calendar(router: APIRouter, service: str, allowed: Access, coming: Comi
         limit: Limit = MOST,
         after: After = None,
     ) -> AgendaOut:
-        """What binds its owner by name, as a representative or in today's roles, without titles: other companies store calendars.
+        """Returns the deadlines that apply to the feed's owner personally, as a representative or through their current
+        roles. Titles are omitted, because calendars are stored by third parties.
 
-        Roles from your own provider do not count, because the suite does not hear when they end.
+        Roles from your own identity provider are not considered, because Gongyue is not notified when they are revoked.
         """
         represented = request.app.state.service.represented
         owner, mine = await _owner(db, secret, allowed, represented)
@@ -205,7 +235,10 @@ def _add_calendar(router: APIRouter, service: str, allowed: Access, coming: Comi
 async def _owner(
     db: Reader, secret: str, allowed: Access, represented: Represented
 ) -> tuple[Actor, bool]:
-    """The owner of a calendar, and whether it has only duties. Raises NotFound, also if its mandate has ended."""
+    """Return the owner of the calendar feed with this secret, and whether to list only the owner's own tasks.
+
+    Raises NotFound if the secret is unknown, or if the owner no longer represents the member.
+    """
     owner, is_officer = await owner_of(db, secret) or (None, False)
     if owner is None or owner.subject is None:
         raise NotFound

@@ -1,5 +1,6 @@
-"""The routes ``/v1/<service>-figures``: each service counts what happened in a time, for the board and the authority. A page joins
-the parts.
+"""The ``/v1/<service>-figures`` routes: a service's statistics for a period, for the board and the authority.
+
+A portal page combines the statistics of all services.
 """
 
 from datetime import date, timedelta
@@ -22,14 +23,14 @@ A_YEAR = timedelta(days=364)
 
 
 class FigureOut(View):
-    """A count. Names that end in ``_now`` are about today, all others about the days asked for."""
+    """A named count. Names that end in `_now` refer to today; all others refer to the requested period."""
 
     name: str
     count: int
 
 
 class FiguresOut(View):
-    """What one service counted."""
+    """A service's statistics for a period."""
 
     model_config = shown(
         {
@@ -47,17 +48,17 @@ class FiguresOut(View):
 
 
 def figures_router(service: str, figures: Figures, *readers: Role) -> APIRouter:
-    """The counts of ``service`` for the secretary, the authority and ``readers``."""
+    """Build a service's statistics route, for the secretary, the supervising authority and the ``readers`` roles."""
     router = APIRouter(
         prefix=f"/v1/{service}-figures", tags=["See what happened"], route_class=ServiceRoute
     )
     allowed = role(Role.SECRETARY, Role.AUTHORITY, *readers)
-    COUNTS = counted(figures)  # noqa: N806 - a statement that is written once
+    COUNTS = counted(figures)  # noqa: N806 - a constant statement, built once
 
     @router.get(
         "",
         name=f"read_{service}_figures",
-        summary="What happened in a time",
+        summary="Get statistics for a period",
         dependencies=[Depends(allowed)],
         response_model=FiguresOut,
         responses=CSV_RESPONSE,
@@ -66,12 +67,19 @@ def figures_router(service: str, figures: Figures, *readers: Role) -> APIRouter:
         db: CurrentReader,
         response: Response,
         from_day: Annotated[
-            Day | None, Query(description="The first day. Default: 365 days up to the last one.")
+            Day | None,
+            Query(
+                description="The first day of the period. By default, the period is 365 days long."
+            ),
         ] = None,
-        to_day: Annotated[Day | None, Query(description="The last day. Default: today.")] = None,
+        to_day: Annotated[
+            Day | None, Query(description="The last day of the period. Defaults to today.")
+        ] = None,
         accept: Annotated[str, Header()] = "",
     ) -> FiguresOut | Response:
-        """Counts for the board and the authority. JSON, or CSV if `Accept` prefers `text/csv`."""
+        """Returns activity counts for the board and the supervising authority, as JSON, or as CSV if `Accept` prefers
+        `text/csv`.
+        """
         last = to_day or await db.read_today()
         first = from_day or last - A_YEAR
         days: dict[str, Any] = {"from_day": first, "to_day": last}

@@ -1,4 +1,4 @@
-"""Routes for operators: see what waits, and list, retry and discard stuck events. They never return the data of an event."""
+"""Operator routes to monitor backlogs and to list, retry and discard stuck events. They never return payloads."""
 
 from datetime import datetime
 from functools import cache
@@ -25,7 +25,7 @@ log = get_logger(__name__)
 
 
 async def current_metrics(request: Request) -> Metrics:
-    """The metrics of the service."""
+    """Return the service's Prometheus metrics collector."""
     metrics: Metrics = request.app.state.metrics
     return metrics
 
@@ -35,14 +35,16 @@ EventId = Annotated[str, id_path("evt")]
 
 
 class GaugesOut(View):
-    """The current values of the gauges that `/metrics` also has, such as `deadlines_missed`."""
+    """The current values of the monitoring gauges, such as `deadlines_missed`. They are also available at
+    `/metrics`.
+    """
 
     object: Literal["gauges"] = "gauges"
     gauges: dict[str, int]
 
 
 class IncomingEventOut(View):
-    """An incoming event and its state, without its data."""
+    """An incoming event and its processing status, without its payload."""
 
     id: str
     object: Literal["incoming_event"] = "incoming_event"
@@ -58,7 +60,7 @@ class IncomingEventOut(View):
 
 
 class OutgoingEventOut(View):
-    """An outgoing event that is not published yet, without its data."""
+    """An outgoing event that has not been published yet, without its payload."""
 
     id: str
     object: Literal["outgoing_event"] = "outgoing_event"
@@ -82,7 +84,7 @@ _UNPUBLISHED = paginated(
 
 @cache
 def operations_router(service: str) -> APIRouter:
-    """The operators' routes for ``service``, below ``/operations/{service}``."""
+    """Build the operator routes under ``/operations/{service}``."""
     router = APIRouter(
         prefix=f"/operations/{service}",
         route_class=ServiceRoute,
@@ -90,42 +92,51 @@ def operations_router(service: str) -> APIRouter:
         dependencies=[Depends(role(Role.OPERATOR))],
     )
 
-    @router.get("/gauges", summary="What waits, fails or is late")
+    @router.get("/gauges", summary="Get monitoring gauges")
     async def read_gauges(metrics: CurrentMetrics) -> GaugesOut:
-        """Numbers of events and messages that wait, ages in seconds, and deadlines that the association has missed."""
+        """Returns the number and age (in seconds) of waiting events and messages, and the number of deadlines that the
+        association has missed.
+        """
         return GaugesOut(gauges={name: int(n) for name, n in (await metrics.gauges()).items()})
 
-    @router.get("/incoming-events", summary="Incoming events by status")
+    @router.get("/incoming-events", summary="List incoming events by status")
     async def list_incoming_events(
         db: CurrentReader,
         pager: CurrentPager,
         status: Annotated[Literal["pending", "refused", "dead"], Query()] = "dead",
     ) -> Page[IncomingEventOut]:
-        """Events that are not handled yet (`pending`), were refused by a rule, or failed too often (`dead`)."""
+        """Lists incoming events that have not been processed yet (`pending`), were rejected by a business rule
+        (`refused`), or failed too many times (`dead`).
+        """
         return await pager.page(db, _INCOMING, _incoming, status=status)
 
-    @router.post("/incoming-events/{event_id}/retry", summary="Retry a stuck event")
+    @router.post("/incoming-events/{event_id}/retry", summary="Retry a stuck incoming event")
     async def retry_incoming_event(
         event_id: EventId, tx: CurrentTransaction, actor: CurrentActor
     ) -> IncomingEventOut:
-        """A dead or refused event becomes `pending` again, and one that waits after a failure is due at once.
+        """Retries an event immediately and resets its attempt count.
 
-        Its number of attempts is reset.
+        A `dead` or `refused` event becomes `pending` again. An event that is waiting for a retry after a failure
+        becomes due at once.
         """
         return await _settle(tx, actor, event_id, "pending")
 
-    @router.post("/incoming-events/{event_id}/discarding", summary="Discard a stuck event")
+    @router.post("/incoming-events/{event_id}/discarding", summary="Discard a stuck incoming event")
     async def discard_incoming_event(
         event_id: EventId, tx: CurrentTransaction, actor: CurrentActor
     ) -> IncomingEventOut:
-        """An event that is dead, refused, or waits after a failure is skipped. The later events of its aggregate are handled."""
+        """Skips an event that is `dead`, `refused` or waiting for a retry, so that later events of the same aggregate
+        can be processed.
+        """
         return await _settle(tx, actor, event_id, "discarded")
 
-    @router.get("/outgoing-events", summary="Events that are not published yet")
+    @router.get("/outgoing-events", summary="List unpublished outgoing events")
     async def list_outgoing_events(
         db: CurrentReader, pager: CurrentPager
     ) -> Page[OutgoingEventOut]:
-        """Oldest first. `last_error` is the result of the last attempt to publish the event."""
+        """Lists the events that have not been published yet, oldest first. `last_error` is the error from the last
+        attempt to publish the event.
+        """
         return await pager.page(db, _UNPUBLISHED, _outgoing)
 
     return router

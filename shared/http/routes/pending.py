@@ -1,4 +1,4 @@
-"""The routes ``/v1/<service>-pending-acts``, on which officers decide what another one has entered."""
+"""The ``/v1/<service>-pending-acts`` routes, where an officer approves or declines another officer's request."""
 
 import json
 from dataclasses import replace
@@ -39,12 +39,15 @@ READERS = [Depends(replace(_OFFICERS, scope=Scope.VOTE, partly=(Scope.CASES, Sco
 ActId = Annotated[str, id_path("pnd")]
 About = Annotated[
     str | None,
-    Query(max_length=100, description="Only what concerns this path, such as `members/mem_…`."),
+    Query(
+        max_length=100,
+        description="Only requests that affect this resource, such as `members/mem_…`.",
+    ),
 ]
 
 
 class DeclineAct(Body):
-    """Why the act must not take effect. The officer who entered it reads this."""
+    """The reasons for declining a pending request. They are shown to the officer who submitted it."""
 
     model_config = sent({"reasons": "申请人未提供营业执照。"})
 
@@ -54,7 +57,10 @@ class DeclineAct(Body):
 def agenda_with_acts(
     service: str, allowed: Access, coming: Coming, represented: Represented
 ) -> APIRouter:
-    """An agenda that also has the acts that wait. Those who decide them and are not ``allowed`` see nothing else."""
+    """Build agenda routes that also list the requests pending approval.
+
+    Officers who can approve requests, but whom ``allowed`` does not accept, see only those requests.
+    """
 
     async def with_acts(db: Reader, actor: Actor, span: Span) -> list[Due]:
         is_allowed = not actor.roles or allowed.persons or actor.has(*allowed.roles)
@@ -69,23 +75,30 @@ def agenda_with_acts(
 
 @cache
 def pending_router(service: str) -> APIRouter:
-    """The pending acts of ``service``."""
+    """Build the routes to list, read, approve, decline and retract a service's requests pending approval."""
     router = APIRouter(
         prefix=f"/v1/{service}-pending-acts",
         tags=["Decide what needs two officers"],
         route_class=ServiceRoute,
     )
 
-    @router.get("", name=f"list_{service}_pending_acts", summary="List acts", dependencies=OFFICERS)
+    @router.get(
+        "",
+        name=f"list_{service}_pending_acts",
+        summary="List requests for two-person approval",
+        dependencies=OFFICERS,
+    )
     async def list_acts(
         request: Request,
         db: CurrentReader,
         actor: CurrentActor,
         pager: CurrentPager,
-        waiting: Annotated[bool, Query(description="Only those that nobody has decided.")] = False,
+        waiting: Annotated[
+            bool, Query(description="Only requests that have not been decided yet.")
+        ] = False,
         about: About = None,
     ) -> Page[PendingActOut]:
-        """What you have entered, or your roles can decide. Newest first."""
+        """Lists the requests that you submitted or that your roles can approve, newest first."""
         statement = pending.WAITING if waiting else pending.SEEN
         found: Page[Any] = await pager.page(
             db,
@@ -103,12 +116,17 @@ def pending_router(service: str) -> APIRouter:
         return Page(items=items, next_cursor=found.next_cursor)
 
     @router.get(
-        "/{act_id}", name=f"read_{service}_pending_act", summary="Read an act", dependencies=READERS
+        "/{act_id}",
+        name=f"read_{service}_pending_act",
+        summary="Get a request for two-person approval",
+        dependencies=READERS,
     )
     async def read_act(
         act_id: ActId, request: Request, response: Response, db: CurrentReader
     ) -> PendingActOut:
-        """What it would change, and what was entered. Members read what an officer enters while nobody else can decide."""
+        """Returns the changes that the request would make, and the submitted data. Members can also read a request if
+        it was submitted when no other officer was eligible to decide.
+        """
         actor, represented = request.state.actor, request.app.state.service.represented
         act, now = await pending.get_pending(db, act_id, actor)
         own = await pending.members_of(db, represented, actor, [act])
@@ -128,34 +146,45 @@ def _add_decisions(router: APIRouter, service: str) -> None:
     common: dict[str, Any] = {"dependencies": OFFICERS, "response_model": PendingActOut}
 
     @router.post(
-        "/{act_id}/agreement", name=f"agree_in_{service}", summary="Agree with an act", **common
+        "/{act_id}/agreement",
+        name=f"agree_in_{service}",
+        summary="Approve a pending request",
+        **common,
     )
     @declares(NotAllowedNow, ChangedSince, *DECIDING_ERRORS, runs_approved=True)
     async def agree(
         act_id: ActId, request: Request, tx: CurrentTransaction, expected: IfMatch
     ) -> PendingActOut | Response:
-        """It takes effect at once, as it was entered. If it is no longer possible, you get the reason, and it goes on waiting."""
+        """Approves the request, which takes effect immediately, as submitted. If it can no longer be carried out, the
+        response explains why and the request remains pending.
+        """
         act, _ = await pending.get_pending(tx, act_id, request.state.actor)
         expected.check(act.version)
         answer = await run_pending(request, tx, act)
         return answer if answer.status_code >= 400 else shown_act(request, act, set(), tx.now)
 
     @router.post(
-        "/{act_id}/declining", name=f"decline_in_{service}", summary="Decline an act", **common
+        "/{act_id}/declining",
+        name=f"decline_in_{service}",
+        summary="Decline a pending request",
+        **common,
     )
     @declares(NotAllowedNow, *DECIDING_ERRORS)
     async def decline(
         act_id: ActId, body: DeclineAct, request: Request, tx: CurrentTransaction
     ) -> PendingActOut:
-        """It never takes effect. It can be entered again."""
+        """Declines the request, so that it never takes effect. The same request can be submitted again."""
         return await _end(request, tx, act_id, PendingAction.DECLINING, body.reasons)
 
     @router.post(
-        "/{act_id}/retraction", name=f"retract_in_{service}", summary="Take an act back", **common
+        "/{act_id}/retraction",
+        name=f"retract_in_{service}",
+        summary="Retract your pending request",
+        **common,
     )
     @declares(NotAllowedNow, NotYourAct)
     async def retract(act_id: ActId, request: Request, tx: CurrentTransaction) -> PendingActOut:
-        """For the officer who entered it."""
+        """Withdraws a request that is pending approval. Only the officer who submitted it can do this."""
         return await _end(request, tx, act_id, PendingAction.RETRACTION, None)
 
 

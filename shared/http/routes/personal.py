@@ -1,4 +1,4 @@
-"""``/v1/<service>-personal-data``: what a service has about the caller (PIPL, Art. 45)."""
+"""The ``/v1/<service>-personal-data`` route: the personal data that a service stores on the caller (PIPL, Art. 45)."""
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from datetime import date
@@ -16,11 +16,11 @@ from shared.kernel.actor import Subject
 from shared.kernel.personal import EXPLAINED, Finding, KeptBecause, PlaceKind
 
 Find = Callable[[Reader, Subject | None, str | None], Awaitable[Sequence[Finding]]]
-"""Finds what stands under an account or an e-mail address."""
+"""A function that finds the personal data stored for an account or an e-mail address."""
 
 
 class PlaceOut(View):
-    """Personal data in one place."""
+    """The personal data stored in one record, with the reason and period for retaining it."""
 
     place: PlaceKind
     about_url: str | None
@@ -28,16 +28,21 @@ class PlaceOut(View):
     legal_name_en: str | None
     data: Mapping[str, str]
     kept_because: Annotated[
-        KeptBecause | None, Field(description="Null if the record does not need them.")
+        KeptBecause | None,
+        Field(description="Why the data is retained. Null if the record does not require it."),
     ]
-    kept_until: Annotated[date | None, Field(description="Null if it depends on an event.")]
+    kept_until: Annotated[
+        date | None,
+        Field(description="The end of the retention period. Null if it depends on a future event."),
+    ]
     explanation: Annotated[
-        Mapping[str, str] | None, Field(description="Why and how long they stay, by language.")
+        Mapping[str, str] | None,
+        Field(description="Why and for how long the data is retained, keyed by language."),
     ]
 
     @classmethod
     def of(cls, finding: Finding, url: str) -> "PlaceOut":
-        """The view of ``finding``. ``url``: the public base URL."""
+        """Build the response model from a ``Finding``. ``url`` is the public base URL."""
         why = EXPLAINED[finding.kept_because] if finding.kept_because else None
         return cls(
             place=finding.kind,
@@ -52,7 +57,7 @@ class PlaceOut(View):
 
 
 class PersonalDataOut(View):
-    """What one service has about you."""
+    """The personal data that one service stores about you."""
 
     model_config = shown(
         {
@@ -77,7 +82,7 @@ class PersonalDataOut(View):
 
 
 def personal_router(service: str, find: Find) -> APIRouter:
-    """The part of ``service`` in a person's file."""
+    """Build the route that returns the personal data that ``service`` stores about the caller."""
     router = APIRouter(
         prefix=f"/v1/{service}-personal-data", tags=["Personal data"], route_class=ServiceRoute
     )
@@ -85,13 +90,15 @@ def personal_router(service: str, find: Find) -> APIRouter:
     @router.get(
         "",
         name=f"read_{service}_personal_data",
-        summary="What is stored about you",
+        summary="Get the personal data stored about you",
         dependencies=[Depends(SIGNED_IN)],
     )
     async def read_own(
         ctx: Annotated[RequestContext, Depends(RequestContext.of_request)],
     ) -> PersonalDataOut:
-        """All that stands under your account, and under your address if you sign in by e-mail. Free text is not searched."""
+        """Returns all personal data stored for your account, and for your e-mail address if you sign in by e-mail.
+        Free-text fields are not searched.
+        """
         own = ctx.own_subject
         found = await find(ctx.db, own, ctx.issuer.address_of(own))
         return ctx.once(PersonalDataOut(places=[PlaceOut.of(one, ctx.url) for one in found]))

@@ -1,4 +1,7 @@
-"""Routes for operators: list, retry and discard messages that were put aside. They never return the content of a message."""
+"""Operator routes to list, retry and discard poison messages (quarantined broker messages).
+
+The routes never return a message's content.
+"""
 
 from collections.abc import Awaitable, Callable, Sequence
 from datetime import datetime
@@ -24,13 +27,15 @@ from shared.logs import get_logger
 log = get_logger(__name__)
 
 TakeIn = Callable[[Transaction, Sequence[bytes]], Awaitable[object]]
-"""Stores messages in the event inbox, or puts them aside."""
+"""A function that stores broker messages in the event inbox, or quarantines them as poison messages."""
 
 MessageId = Annotated[str, Path(pattern="^[0-9a-f]{64}$", examples=["0" * 64])]
 
 
 class PoisonMessageOut(View):
-    """A message that was put aside, without its content. ``id``: its SHA-256."""
+    """A broker message that was quarantined because it could not be processed. The content is omitted; `id` is its
+    SHA-256 hash.
+    """
 
     id: str
     object: Literal["poison_message"] = "poison_message"
@@ -54,7 +59,7 @@ _TAKE_OUT = (
 
 @cache
 def poison_router(service: str, take_in: TakeIn) -> APIRouter:
-    """The routes for messages that ``service`` has put aside."""
+    """Build the operator routes for a service's poison messages (quarantined broker messages)."""
     router = APIRouter(
         prefix=f"/operations/{service}/poison-messages",
         route_class=ServiceRoute,
@@ -62,33 +67,37 @@ def poison_router(service: str, take_in: TakeIn) -> APIRouter:
         dependencies=[Depends(role(Role.OPERATOR))],
     )
 
-    @router.get("", summary="Messages that were put aside")
+    @router.get("", summary="List poison messages")
     async def list_poison_messages(
         db: CurrentReader, pager: CurrentPager
     ) -> Page[PoisonMessageOut]:
-        """Messages that are not valid events, or that ended the processes that read them. Latest first."""
+        """Lists the broker messages that were quarantined because they are not valid events or crashed the process that
+        read them, newest first.
+        """
         return await pager.page(db, _LISTED, _put_aside)
 
-    @router.post("/{message_id}/retry", summary="Retry a message that was put aside")
+    @router.post("/{message_id}/retry", summary="Retry a poison message")
     async def retry_poison_message(
         message_id: MessageId, tx: CurrentTransaction, actor: CurrentActor
     ) -> PoisonMessageOut:
-        """The message is stored as an event. If that is not possible, it stays `put_aside`."""
+        """Tries again to store the quarantined message as an incoming event. If that fails, its status remains
+        `put_aside`.
+        """
         row = await _taken_out(tx, message_id)
         try:
             async with tx.savepoint():
                 await take_in(tx, [row.body])
-        except DBAPIError:  # PostgreSQL refuses its values
+        except DBAPIError:  # PostgreSQL rejects the message's values
             await tx.add(poison_messages, row._asdict())
         is_back = await tx.row(_ONE, id=message_id) is not None
         log.warning("poison_message_retried", id=message_id, by=str(actor.subject))
         return _shown(row, "put_aside" if is_back else "retried")
 
-    @router.post("/{message_id}/discarding", summary="Discard a message that was put aside")
+    @router.post("/{message_id}/discarding", summary="Discard a poison message")
     async def discard_poison_message(
         message_id: MessageId, tx: CurrentTransaction, actor: CurrentActor
     ) -> PoisonMessageOut:
-        """The message is deleted."""
+        """Deletes the quarantined message."""
         row = await _taken_out(tx, message_id)
         log.warning("poison_message_discarded", id=message_id, by=str(actor.subject))
         return _shown(row, "discarded")

@@ -1,4 +1,4 @@
-"""Where a request ends, if it is answered before that, or says so in two ways."""
+"""ASGI middleware that drains unread request bodies and rejects conflicting length headers."""
 
 import asyncio
 from contextlib import suppress
@@ -10,28 +10,32 @@ from starlette.types import ASGIApp, Message, Receive, Scope, Send
 from shared.kernel.headers import media_type_in
 
 SMALL = 64 * 1024
-"""After an early answer to a body up to this size, the connection can be used again."""
+"""Largest request body, in bytes, for which the connection stays reusable after an early response."""
 
 MOST_BYTES = 24 * 1024 * 1024
 MOST_SECONDS = 10
-"""How much is read after an early answer, and for how long. No route accepts a larger body."""
+"""Limits on the bytes read and the time spent draining a body after an early response. No route accepts a larger
+body.
+"""
 
 AMBIGUOUS = PlainTextResponse("Invalid HTTP request received.", 400)
-"""The same answer as that of the server to other requests that are no valid HTTP."""
+"""The response to a request with both ``Content-Length`` and ``Transfer-Encoding``.
+
+It is the same as the server's own response to other invalid HTTP requests.
+"""
 
 
 class Framing:
-    """Lets callers send their whole request, also if the answer comes early.
+    """ASGI middleware that drains the rest of the request body if the response is sent before it has been read.
 
-    If the connection ended at once, the answer would be lost: the caller's system drops it when it cannot send the rest. nginx then
-    answers 502.
+    If the connection were closed immediately, the response would be lost: the client's operating system discards it
+    when the rest of the request cannot be sent. nginx then returns 502.
     """
 
     def __init__(self, app: ASGIApp) -> None:
         self._app = app
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """Handle one ASGI connection."""
         headers = Headers()
         if scope["type"] == "http":
             scope = {**scope, "headers": _with_lists_joined(Headers(scope=scope))}
@@ -40,7 +44,8 @@ class Framing:
         if not length and not is_chunked:
             await self._app(scope, receive, send)
             return
-        # With both, a proxy in front may see another end, and a second request in the body (RFC 9112, 6.1).
+        # With both headers, a proxy may disagree on where the body ends, which allows request smuggling (RFC 9112,
+        # 6.1).
         app = AMBIGUOUS if is_chunked and "content-length" in headers else self._app
         exchange = _Exchange(receive, send, is_small=not is_chunked and length <= SMALL)
         await app(
@@ -50,7 +55,10 @@ class Framing:
 
 
 def _with_lists_joined(headers: Headers) -> list[tuple[bytes, bytes]]:
-    """A list can come in several lines (RFC 9110, 5.3), but Starlette and FastAPI read only the first."""
+    """Merge repeated ``Accept`` and ``Accept-Language`` headers into one line each.
+
+    A list header can span several lines (RFC 9110, 5.3), but Starlette and FastAPI read only the first.
+    """
     joined = headers.mutablecopy()
     for name in ("accept", "accept-language"):
         if len(lines := headers.getlist(name)) > 1:
@@ -59,7 +67,10 @@ def _with_lists_joined(headers: Headers) -> list[tuple[bytes, bytes]]:
 
 
 def _plain(header: tuple[bytes, bytes]) -> tuple[bytes, bytes]:
-    """Starlette finds no fields in a form whose media type has both capitals and parameters."""
+    """Lowercase the media type in a ``Content-Type`` header, and return other headers unchanged.
+
+    Starlette finds no fields in a form whose media type has both uppercase letters and parameters.
+    """
     name, value = header
     if name != b"content-type":
         return header
@@ -68,7 +79,9 @@ def _plain(header: tuple[bytes, bytes]) -> tuple[bytes, bytes]:
 
 
 class _Exchange:
-    """A request with a body, and its answer."""
+    """Wraps the ASGI ``receive`` and ``send`` of one request, to detect a response sent before the body has been
+    read.
+    """
 
     def __init__(self, receive: Receive, send: Send, *, is_small: bool) -> None:
         self._receive, self._send, self._is_small = receive, send, is_small
@@ -80,7 +93,10 @@ class _Exchange:
         return message
 
     async def send(self, message: Message) -> None:
-        """Send a part of the answer. The end of an early one waits for ``finish``, although the caller already has all of it."""
+        """Forward an ASGI response message.
+
+        An early response is sent in full, but is held open until ``finish`` has drained the request body.
+        """
         if message["type"] == "http.response.start":
             self._is_early = not self._has_arrived
             if self._is_early and not self._is_small:
@@ -91,7 +107,7 @@ class _Exchange:
         await self._send(message)
 
     async def finish(self) -> None:
-        """After an early answer, throw away for a moment what still arrives."""
+        """After an early response, discard the remaining request body (within limits) and end the response."""
         if not self._is_open:
             return
         size = 0

@@ -17,21 +17,22 @@ log = get_logger(__name__)
 
 
 def newest_revision(migrations: Path) -> str:
-    """The number of the latest migration. Its file is named ``<number>_<title>.py``."""
+    """Return the number of the latest migration. Migration files are named ``<number>_<title>.py``."""
     return max(file.name.partition("_")[0] for file in (migrations / "versions").glob("[0-9]*.py"))
 
 
 async def is_migrated(db: Reader, migrations: Path) -> bool:
-    """Whether the schema is that of the code or newer.
+    """Check whether the database schema is at this code's latest migration or newer.
 
-    Revisions only add to it, so processes of two releases can run during an upgrade.
+    A newer schema is accepted because migrations are only additive, so that two releases can run side by side during an
+    upgrade.
     """
     revision = await db.value("SELECT version_num FROM alembic_version")
     return revision is not None and revision >= newest_revision(migrations)
 
 
 async def readiness(app: FastAPI) -> dict[str, str]:
-    """The state of the database, the migrations and the background parts."""
+    """Return the status of the database, the migrations and the background tasks, for ``/readyz``."""
     state = {"database": "ok", "migrations": "ok", "parts": "ok"}
     try:
         async with app.state.database.read() as db:
@@ -48,13 +49,20 @@ async def readiness(app: FastAPI) -> dict[str, str]:
 
 
 def is_ready(app: FastAPI, state: Mapping[str, str]) -> bool:
-    """Whether all are ``ok``. A background part that fails does not take an API out of service that still answers."""
+    """Check whether every readiness check in ``state`` is ``ok``.
+
+    A failing background task is ignored if the process also serves the API, so that a working API is not taken out of
+    service.
+    """
     asked = state.keys() - {"parts"} if app.state.background.is_beside_api else state.keys()
     return all(state[name] == "ok" for name in asked)
 
 
 def health_routes(apps: Sequence[FastAPI]) -> list[BaseRoute]:
-    """The routes for all ``apps`` of this process. ``/readyz`` succeeds if all of them are ready."""
+    """Return the ``/livez``, ``/readyz`` and ``/metrics`` routes for all ``apps`` in this process.
+
+    ``/readyz`` succeeds only if all apps are ready.
+    """
 
     async def livez(_: Request) -> Response:
         return JSONResponse({"status": "ok"})
@@ -80,7 +88,7 @@ def health_routes(apps: Sequence[FastAPI]) -> list[BaseRoute]:
 
 
 def _merged(expositions: Sequence[bytes]) -> bytes:
-    """Merge the metrics of several services. The format allows only one HELP and one TYPE line per metric."""
+    """Merge the Prometheus output of several services. The format allows only one HELP and one TYPE line per metric."""
     families: dict[str, list[str]] = {}
     for exposition in expositions:
         samples: list[str] = []

@@ -1,7 +1,8 @@
 """Prometheus metrics of a service.
 
-The workers of ``--workers`` count in files of one folder, and each answers with the sums. Otherwise Prometheus would see the
-counters of one worker, then those of another, and take what goes down for a restart. What a worker counted stays when it ends.
+With ``--workers``, all worker processes write their counters to files in one directory, and each reports the totals.
+Otherwise Prometheus would scrape a different worker each time, and mistake a lower value for a restart. A worker's
+counts remain after it exits.
 """
 
 import os
@@ -28,11 +29,11 @@ from shared.logs import get_logger
 log = get_logger(__name__)
 
 FOLDER = "PROMETHEUS_MULTIPROC_DIR"
-"""Where the workers count. prometheus_client reads this variable when it is imported."""
+"""The environment variable with the directory for the workers' metric files. prometheus_client reads it on import."""
 
 
 Gauges = Mapping[str, tuple[str, Executable]]
-"""Further gauges of a service by name: the meaning, and a query for the value."""
+"""A service's additional gauges: each name maps to its help text and the SQL query for its value."""
 
 DEADLINES_MISSED = "Deadlines of the association that have passed without the required action"
 
@@ -52,7 +53,7 @@ _MEANING = {
 
 
 class Metrics:
-    """The metrics of one service, in their own registry. Several services can run in one process."""
+    """The Prometheus metrics of one service. Each service has its own registry, because several can share a process."""
 
     def __init__(self, service: str, database: Database, own: Gauges | None = None) -> None:
         self._service = service
@@ -79,22 +80,22 @@ class Metrics:
             ["service", "part"],
             registry=self._counters,
         )
-        self.duplicates(0)  # a counter begins at zero, so that Prometheus sees its first step
+        self.duplicates(0)  # initialize to zero, so that Prometheus sees the first increment
 
     def request(self, method: str, route: str, status: int, seconds: float) -> None:
-        """Count one request."""
+        """Record the duration and status of one HTTP request."""
         self._requests.labels(self._service, method, route, str(status)).observe(seconds)
 
     def duplicates(self, count: int) -> None:
-        """Count duplicate events."""
+        """Add ``count`` to the counter of ignored duplicate events."""
         self._duplicates.labels(self._service).inc(count)
 
     def part_failures(self, part: str, count: int) -> None:
-        """Count failures of a background part."""
+        """Add ``count`` to the failure counter of the background task ``part``."""
         self._part_failures.labels(self._service, part).inc(count)
 
     async def gauges(self) -> dict[str, float]:
-        """The gauges by name, read from the database."""
+        """Query the database and return the current gauge values by name."""
         async with self._database.read() as db:
             row = await db.one("""
                 SELECT
@@ -118,7 +119,7 @@ class Metrics:
         return {name: float(value) for name, value in values.items()}
 
     async def exposition(self) -> bytes:
-        """All metrics in the text format of Prometheus."""
+        """Return all metrics of the service in the Prometheus text format."""
         try:
             values = await self.gauges()
         except Exception as error:
@@ -137,19 +138,24 @@ class Metrics:
 
 
 def count_together(folder: str) -> None:
-    """Let the worker processes that this process starts count in the empty ``folder``."""
-    os.environ[FOLDER] = folder  # noqa: TID251 - the only way to tell prometheus_client
+    """Enable Prometheus multiprocess mode for the workers that this process starts. ``folder`` must be empty."""
+    os.environ[FOLDER] = folder  # noqa: TID251 - the only way to configure prometheus_client
 
 
 def process_exposition() -> bytes:
-    """The memory, CPU time and open files of this process, or of each worker by its ``pid``, in the text format of Prometheus."""
+    """Return process metrics (memory, CPU time, open files) in the Prometheus text format.
+
+    They cover this process or, if there are several workers, each worker, labeled by ``pid``.
+    """
     workers = {Path(file).stem.rpartition("_")[2] for file in _files_of_workers()}
     return _text(_of_workers(workers) if workers else ProcessCollector(registry=None).collect())
 
 
 def _files_of_workers() -> list[str]:
-    """The files in which workers count, also those that have ended. None if this process is the only one."""
-    folder = os.environ.get(FOLDER)  # noqa: TID251 - see count_together()
+    """Return the paths of all workers' metric files, including those of exited workers. Empty in single-process
+    mode.
+    """
+    folder = os.environ.get(FOLDER)  # noqa: TID251 - see enable_multiprocess_metrics()
     return [str(file) for file in Path(folder).glob("*.db")] if folder else []
 
 
@@ -161,7 +167,7 @@ def _of_workers(pids: Iterable[str]) -> Iterator[Metric]:
 
 
 def _text(metrics: Iterable[Metric]) -> bytes:
-    """``metrics`` in the text format of Prometheus."""
+    """Render ``metrics`` in the Prometheus text format."""
 
     class Given(Collector):
         def collect(self) -> Iterable[Metric]:

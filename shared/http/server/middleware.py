@@ -27,7 +27,7 @@ from shared.tracing import end_span, start_span
 log = get_logger("gongyue.access")
 
 CLIENT_GONE = 499
-GZIP_LEVEL = 4  # three times as fast as the default of 9, for files that are a few percent larger
+GZIP_LEVEL = 4  # three times as fast as the default of 9, and only a few percent larger
 COMPRESSED_ALREADY = (
     *DEFAULT_EXCLUDED_CONTENT_TYPES,
     "application/pdf",
@@ -42,7 +42,7 @@ _SECURITY_HEADERS = (
     (b"x-content-type-options", b"nosniff"),
     (b"referrer-policy", b"no-referrer"),
     (b"x-frame-options", b"DENY"),
-    # Pages of all origins can read what needs no token. A browser sends a token only after `_allowing` has allowed it.
+    # Any origin may read public responses. Browsers send a token only after `_preflight_response` has allowed it.
     (b"access-control-allow-origin", b"*"),
     (
         b"access-control-expose-headers",
@@ -62,9 +62,10 @@ _ALLOWED_HEADERS = (
 
 
 class RecordingMiddleware:
-    """Assigns each request an id, which is added to its logs and events. Logs and counts each request when it ends.
+    """ASGI middleware that assigns request ids, writes the access log, records metrics and handles CORS.
 
-    Pages on the ``allowed_origins`` can send tokens to the API.
+    The request id is added to the request's log lines and events. Only web pages on the ``allowed_origins`` can send
+    tokens to the API.
     """
 
     def __init__(
@@ -98,7 +99,10 @@ class RecordingMiddleware:
     async def _handle(
         self, scope: Scope, receive: Receive, send: Send, headers: dict[bytes, bytes]
     ) -> None:
-        """Run a request with its id and span, add the common headers, and answer an unexpected exception."""
+        """Run a request with its id and tracing span, and add the common response headers.
+
+        An unhandled exception becomes a problem response.
+        """
         given = headers.get(b"x-request-id", b"").decode("latin-1")
         current = given if _REQUEST_ID.match(given) else new_id("req")
         trace = headers.get(b"traceparent", b"").decode("latin-1")
@@ -142,7 +146,7 @@ class RecordingMiddleware:
                     end_span(span, name, {"http.response.status_code": status})
 
     def _allowing(self, asked: Headers) -> ASGIApp:
-        """The answer to a browser that asks before it sends a request. A refusal names the setting."""
+        """Return the response to a CORS preflight request. A rejection names the setting that allows origins."""
         if self._cors.is_allowed_origin(asked.get("origin", "")):
             return self._cors.preflight_response(asked)
         return PlainTextResponse(_ORIGIN_REFUSED, 400)
@@ -179,7 +183,7 @@ def _is_too_large(headers: Sequence[tuple[bytes, bytes]]) -> bool:
 
 
 def add_middleware(app: FastAPI, suite: SuiteSettings) -> None:
-    """Compress the answers of ``app``, and put ``RecordingMiddleware`` around it."""
+    """Add gzip compression to ``app``, with ``RecordingMiddleware`` as the outermost layer."""
     warn_of_malformed_origins("GONGYUE_ALLOWED_ORIGINS", suite.allowed_origins)
     app.add_middleware(
         GZipMiddleware, compresslevel=GZIP_LEVEL, exclude_content_types=COMPRESSED_ALREADY

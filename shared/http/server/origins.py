@@ -1,4 +1,4 @@
-"""Warns at startup about origins in the settings that can never match."""
+"""Startup warnings about configured origins that can never match a browser's ``Origin`` header."""
 
 from shared.logs import get_logger
 from shared.origins import malformed_in
@@ -7,7 +7,7 @@ log = get_logger(__name__)
 
 
 def warn_of_malformed_origins(name: str, setting: str) -> None:
-    """Log each entry of the setting ``name`` that can never match the origin of a page."""
+    """Log a warning for each malformed origin in the setting ``name``, whose value is ``setting``."""
     for entry in malformed_in(setting):
         log.warning(
             "origin_never_matches",

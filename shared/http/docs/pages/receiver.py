@@ -1,6 +1,8 @@
-"""Receives webhooks of Gongyue. Run it with the secret of your endpoint in the environment variable WEBHOOK_SECRET.
+"""Example receiver for Gongyue webhooks.
 
-pip install standardwebhooks
+Set the environment variable WEBHOOK_SECRET to your endpoint's secret, and install the dependency:
+
+    pip install standardwebhooks
 """
 
 import json
@@ -10,14 +12,14 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 
 from standardwebhooks import Webhook, WebhookVerificationError
 
-seen: set[str] = set()  # use a database, because a webhook can come again after a restart
+seen: set[str] = set()  # use a database in production: a webhook can be redelivered after a restart
 
 
 class Receiver(BaseHTTPRequestHandler):
-    """Answers each webhook at once. Do longer work afterwards."""
+    """Responds to each webhook immediately. Do any slow processing after responding."""
 
     def do_POST(self) -> None:
-        """Return the challenge of an ownership check, and print every other webhook once."""
+        """Echo the challenge of an endpoint verification request. Verify any other webhook and print it once."""
         body = self.rfile.read(int(self.headers["Content-Length"]))
         event = json.loads(body)
         if event["type"] == "notifications.endpoint.verification_requested.v1":
@@ -36,7 +38,7 @@ class Receiver(BaseHTTPRequestHandler):
         self.answer(204)
 
     def answer(self, status: int, text: str = "") -> None:
-        """Send a response."""
+        """Send a response with the given status and body."""
         self.send_response(status)
         self.end_headers()
         self.wfile.write(text.encode())
