@@ -1,1 +1,1 @@
-"""Backup and restore, and the list of deleted personal data that is kept beside the backups."""
+"""Backup and restore, and the list of personal data deletions that is stored next to the backups."""

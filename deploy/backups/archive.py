@@ -1,7 +1,7 @@
-"""Saves the databases of all services as of one instant, and restores them.
+"""Creates a consistent backup of all service databases, and restores it.
 
-The file is a zip archive. It has each table in PostgreSQL's binary COPY format, the revision of each database, and checks
-for the keys that the data need.
+A backup is a zip archive. It contains each table in PostgreSQL's binary COPY format, the Alembic revision of each
+database, and check values that identify the keys the data depends on.
 """
 
 import asyncio
@@ -32,7 +32,7 @@ from shared.service import Service
 
 KEYS = "keys.json"
 AFTER_RESTORE = "after_restore"
-"""Tables can have SQL with this name in their ``info``."""
+"""Key in a table's ``info`` dict for SQL that is run after the table has been restored."""
 LOCK_SECONDS = 30
 OPERATOR = Actor(Subject("gongyue", "backup"), frozenset({Role.OPERATOR}))
 
@@ -48,27 +48,27 @@ FROM pg_attribute JOIN pg_class ON pg_class.oid = attrelid
 WHERE relkind = 'r' AND relnamespace = 'public'::regnamespace AND attnum > 0 AND NOT attisdropped
   AND pg_get_serial_sequence(quote_ident(relname), attname) IS NOT NULL
 """
-"""The columns that PostgreSQL numbers, with their sequences."""
+"""Query for all serial and identity columns, with their sequences."""
 
 
 class NotRestored(SystemExit):
-    """A database was not restored. The message says why, and what to do."""
+    """Raised when a restore fails. The message gives the reason and tells the operator what to do."""
 
 
 class NotEmpty(NotRestored):
-    """The database already has tables."""
+    """Raised when the target database of a restore already has tables."""
 
     def __init__(self, service: str) -> None:
         super().__init__(f"The database of {service} is not empty. Restore into new databases.")
 
 
 async def backup(file: Path, services: Sequence[Service]) -> bool:
-    """Save all databases to ``file``. Returns whether production would refuse them, because tests have advanced their clock.
+    """Write a consistent snapshot of all databases to ``file``.
 
-    The services can run meanwhile, and wait for a moment.
+    Returns True if the test clock has been advanced, in which case the backup cannot be restored in production.
 
-    No event may be in a consumer's copy that its publisher has not published yet. So all snapshots are taken while no
-    service can publish an event.
+    The services can keep running and are blocked only briefly. A consumer's snapshot must not contain an event that is
+    absent from its publisher's snapshot, so all snapshots are taken while the outbox tables are locked.
     """
     with _new_file(file) as raw, ZipFile(raw, "w", ZIP_DEFLATED) as archive:
         async with AsyncExitStack() as stack:
@@ -97,7 +97,10 @@ async def backup(file: Path, services: Sequence[Service]) -> bool:
 
 
 async def _enter_act(services: Sequence[Service]) -> None:
-    """Record that somebody has a copy of everything. Its age is a metric of membership."""
+    """Record the backup in the audit log of the membership service.
+
+    The entry shows that a full copy of the data exists. The service exposes its age as a metric.
+    """
     for service in services:
         if service.name == "membership":
             url = service.settings.database_url.get_secret_value()
@@ -116,18 +119,20 @@ def restore(
     *,
     other_keys: bool = False,
 ) -> list[str]:
-    """Restore all databases from ``file`` and migrate them to the present revisions. Raises NotRestored.
+    """Restore all databases from ``file`` and migrate them to the current revisions.
 
-    With the URL of an ``administrator``, missing databases are created and the history is protected. Each database is either
-    filled or stays empty. After a failure, a repetition fills those that are still empty. ``other_keys``: the keys in the
-    settings need not be those of the backup. Returns the settings whose keys are still missing.
+    Returns the names of the key settings that still have to be set. Raises ``NotRestored`` on failure.
 
-    All events are published again, because the message broker has lost those that were on their way. Consumers ignore
-    the ones that they have.
+    Given an ``administrator`` URL, missing databases are created and the history tables are made append-only. With
+    ``other_keys``, the configured keys need not match those of the backup. Each database is either restored completely
+    or left empty, so running the restore again after a failure fills those that are still empty.
+
+    All events are published again, because the message broker has lost those that were in transit. Consumers ignore
+    duplicates.
     """
     with _opened(file) as archive:
         revisions = _known_revisions(archive, services)
-        # A released format has no checks, but its webhook secrets show whether the keys open them.
+        # Backups of an earlier release have no key checks. Their keys are verified by decrypting the webhook secrets.
         checks = json.loads(archive.read(KEYS)) if KEYS in archive.namelist() else {}
         if not other_keys:
             _refuse_other_keys(checks, services)
@@ -136,7 +141,7 @@ def restore(
         mark = _mark_of(archive)
         empty = asyncio.run(_empty(services, mark))
         done = [service.name for service in services if service not in empty]
-        for service in reversed(empty):  # notifications first, because its rows show wrong keys
+        for service in reversed(empty):  # notifications first, because its rows reveal wrong keys
             fill = partial(
                 _restore_rows,
                 service,
@@ -171,7 +176,7 @@ def _restore_rows(
     *,
     check_webhook_keys: bool,
 ) -> None:
-    """Fill the empty database of ``service``, and check the result before it is committed."""
+    """Load the backup into the empty database of ``service``, and validate the result before the commit."""
     filled = _fill(connection, service.name, archive, mark)
     for table in (table for metadata in service.tables for table in metadata.tables.values()):
         if table.name in filled and AFTER_RESTORE in table.info:
@@ -182,7 +187,7 @@ def _restore_rows(
 
 
 async def officers_of(membership: Service) -> list[str]:
-    """A line for each officer in office: name, account and roles."""
+    """Return one line of text per active officer (staff member), with name, account and roles."""
     async with AsyncExitStack() as stack:
         rows = await (await _connect(membership, stack)).fetch(
             "SELECT * FROM officers WHERE cardinality(roles) > 0 OR only_case IS NOT NULL ORDER BY id"
@@ -194,25 +199,27 @@ async def officers_of(membership: Service) -> list[str]:
 
 
 def reason(error: BaseException) -> str:
-    """The first line of a fault's message, or its name."""
+    """Return the first line of an exception's message, or its class name if the message is empty."""
     return str(error).partition("\n")[0] or type(error).__name__
 
 
 def _fill(connection: sa.Connection, service: str, archive: ZipFile, mark: str) -> list[str]:
-    """Enter the rows of ``service`` in the tables of an empty database. Returns the names of the tables."""
+    """Copy the rows of ``service`` from the backup into an empty database, and return the table names."""
     names = {n.partition("/")[2] for n in archive.namelist() if n.startswith(f"{service}/")}
     in_order = sa.inspect(connection).get_sorted_table_and_fkc_names()
     tables = [table for table, _ in in_order if table in names]
     if unknown := names.difference(tables):
-        raise ValueError(f"the file has tables of another release: {', '.join(sorted(unknown))}")
-    for table in reversed(tables):  # a migration may have entered rows
+        raise ValueError(
+            f"the backup contains tables of another release: {', '.join(sorted(unknown))}"
+        )
+    for table in reversed(tables):  # a migration may have inserted rows
         connection.exec_driver_sql(f'DELETE FROM "{table}"')  # noqa: S608 - a name from the catalogue
     driver: Any = connection.connection.dbapi_connection
     for table in tables:
         with archive.open(f"{service}/{table}") as rows:
             driver.run_async(methodcaller("copy_to_table", table, source=rows, format="binary"))
     for table, column, sequence in connection.exec_driver_sql(_COUNTED).all():
-        # COPY leaves the sequence at 1, so later rows would come before the restored ones.
+        # COPY leaves the sequence at 1, so new rows would get lower numbers than the restored ones.
         highest = f"SELECT max({column}) FROM {table}"  # noqa: S608 - quoted names
         connection.exec_driver_sql(f"SELECT setval('{sequence}', ({highest}))")
     connection.exec_driver_sql("UPDATE outgoing_events SET published_at = NULL")
@@ -222,12 +229,12 @@ def _fill(connection: sa.Connection, service: str, archive: ZipFile, mark: str) 
 
 @contextmanager
 def _opened(file: Path) -> Iterator[ZipFile]:
-    """Open a backup and compare its checksums. Raises NotRestored."""
+    """Open a backup and verify its checksums. Raises ``NotRestored`` if the file is unusable."""
     try:
         archive = BackupFile(file)
     except BadZipFile:
         raise NotRestored(
-            f"{file} is incomplete, or no backup of Gongyue, or has several."
+            f"{file} is incomplete, or no backup of Gongyue, or contains more than one backup."
         ) from None
     with archive:
         try:
@@ -236,7 +243,7 @@ def _opened(file: Path) -> Iterator[ZipFile]:
             damaged = reason(error)
         except RuntimeError:  # also NotImplementedError
             raise NotRestored(
-                f"{file} has a password, or an unusual compression. Unpack it, and pack it as a plain zip file."
+                f"{file} is password-protected or uses unsupported compression. Extract it and repack it as a plain zip file."
             ) from None
         if damaged:
             raise NotRestored(f"{file} is damaged: {damaged}. Use another backup.")
@@ -244,7 +251,7 @@ def _opened(file: Path) -> Iterator[ZipFile]:
 
 
 def needs_later_release(file: Path, services: Sequence[Service]) -> bool:
-    """Whether this release cannot restore the backup in ``file``, because a later one has migrated the databases."""
+    """Check whether the backup in ``file`` has schema revisions that only a later release can restore."""
     with BackupFile(file) as archive:
         return not _are_known(json.loads(archive.read(REVISIONS)), services)
 
@@ -268,26 +275,30 @@ def _known_revisions(archive: ZipFile, services: Sequence[Service]) -> Mapping[s
 def _refuse_other_keys(checks: Mapping[str, str], services: Sequence[Service]) -> None:
     if others := others_than(checks, services):
         raise NotRestored(
-            f"The backup was made with another value of {' and '.join(others)}, so nothing was restored. Use that value. If it"
-            " is lost or was replaced since, add --other-keys."
+            f"The backup was made with another value of {' and '.join(others)}, so nothing was restored."
+            " Set the original value. If it is lost or has been replaced since, add --other-keys."
         )
 
 
 def _refuse_advanced_clock(connection: sa.Connection, service: Service) -> None:
     if service.suite.environment == "production" and connection.scalar(IS_ADVANCED):
         raise ValueError(
-            "its association was used with GONGYUE_TEST_CLOCK, so all its deadlines are wrong in production"
+            "the backed-up installation was used with GONGYUE_TEST_CLOCK, so its deadlines would be wrong in production"
         )
 
 
 def _mark_of(archive: ZipFile) -> str:
-    """Identifies a backup, so that a repeated restoration knows which databases it has filled."""
+    """Return a text that identifies the backup, so that a retried restore recognizes the databases it has filled."""
     content = [(entry.filename, entry.CRC) for entry in archive.infolist()]
     return f"restored from backup {hashlib.sha256(repr(content).encode()).hexdigest()}"
 
 
 async def _empty(services: Sequence[Service], mark: str) -> list[Service]:
-    """The services whose databases are still empty. Raises NotEmpty if another one was not filled from this backup."""
+    """Return the services whose databases are still empty.
+
+    Raises ``NotEmpty`` if no database is empty, or if a database has tables that were not restored from the backup
+    identified by ``mark``.
+    """
     empty = []
     for service in services:
         async with AsyncExitStack() as stack:
@@ -315,11 +326,15 @@ async def _connect(service: Service, stack: AsyncExitStack) -> asyncpg.Connectio
 
 @contextmanager
 def _new_file(file: Path) -> Iterator[IO[bytes]]:
-    """Create a file that only its owner can read. It gets its name when it is complete. Raises FileExistsError."""
+    """Create ``file`` atomically, readable only by its owner, and yield it for writing.
+
+    The data goes to a ``.part`` file that is renamed on success. Raises ``FileExistsError`` if either file exists.
+    """
     draft = file.with_name(f"{file.name}.part")
     _refuse_existing(file, "The file exists already")
     _refuse_existing(
-        draft, "Another backup writes this file, or was killed. If none runs, delete it"
+        draft,
+        "Another backup is writing this file, or was killed. If no backup is running, delete it",
     )
     with os.fdopen(os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as raw:
         try:

@@ -1,4 +1,4 @@
-"""Opens a backup, also one that somebody has unpacked and packed again, and finds the old ones in a folder."""
+"""Opens backup archives, including ones that were extracted and zipped again, and finds expired backups."""
 
 from contextlib import suppress
 from datetime import date
@@ -7,14 +7,20 @@ from zipfile import BadZipFile, ZipFile
 
 REVISIONS = "revisions.json"
 LAST_KEPT = 3
-"""So many backups stay however old they are: the clock can be wrong, or the server was off for weeks."""
+"""Number of recent backups that are retained regardless of age.
+
+The clock may be wrong, or the server may have been off for weeks.
+"""
 
 _EXTRAS = ("", ".ds_store", "thumbs.db", "desktop.ini")
-"""What Windows and macOS add to folders. The entry of a folder itself has an empty name."""
+"""Names of files that Windows and macOS add to folders. The empty name matches directory entries."""
 
 
 class BackupFile(ZipFile):
-    """Has the entries under their first names, without a folder on top. Raises BadZipFile unless it has exactly one backup."""
+    """A backup zip file whose entries have their original names, even if it was repacked inside a folder.
+
+    Raises ``BadZipFile`` unless the archive contains exactly one backup.
+    """
 
     def __init__(self, file: Path) -> None:
         super().__init__(file)
@@ -34,14 +40,20 @@ class BackupFile(ZipFile):
 
 
 def day_of(file: Path) -> date | None:
-    """The day on which a backup was made, which a copy keeps. None for any other file."""
+    """Return the date on which a backup was made, or None if ``file`` is not a backup.
+
+    The date is read from inside the archive, so copying the file does not change it.
+    """
     with suppress(BadZipFile, OSError, ValueError), BackupFile(file) as archive:
         return date(*archive.getinfo(REVISIONS).date_time[:3])
     return None
 
 
 def older_than(days: int, newest: Path) -> list[Path]:
-    """The backups beside ``newest`` that were made ``days`` or more before it, except the last three."""
+    """Return the backups in the folder of ``newest`` that are at least ``days`` days older than it.
+
+    The three most recent backups are never included.
+    """
     today = day_of(newest)
     made = sorted((day, file) for file in newest.parent.glob("*.zip") if (day := day_of(file)))
     return [file for day, file in made[:-LAST_KEPT] if today and (today - day).days >= days]

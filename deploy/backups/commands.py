@@ -26,33 +26,33 @@ console = Console(soft_wrap=True, highlight=False)
 Data = Annotated[
     Path | None,
     typer.Option(
-        help="The data folder of `gongyue up`, instead of the databases in the environment."
+        help="Use this data folder of `gongyue up` instead of the databases configured in the environment."
     ),
 ]
 
 
 @commands.command()
 def backup(
-    file: Annotated[Path, typer.Argument(help="The new file.")],
+    file: Annotated[Path, typer.Argument(help="The backup file to create.")],
     data: Data = None,
     keep_days: Annotated[
         int | None,
         typer.Option(
             min=1,
-            help="Then delete the backups in its folder that are so many days old. The last three stay.",
+            help="Afterwards, delete backups in the same folder that are at least this many days old, except the newest three.",
         ),
     ] = None,
 ) -> None:
-    """Save the databases of all services as of one instant. Reads their URLs from the environment.
+    """Create a consistent backup of all service databases. Their URLs are read from the environment.
 
-    The services can run meanwhile. Deletions of personal data are added to deletions.jsonl beside the file.
+    The services can keep running. Deletions of personal data are appended to deletions.jsonl next to the backup file.
     """
     from asyncpg import PostgresError
 
     from deploy.backups import archive, deletions
     from deploy.keys import keys_of
 
-    signal.signal(signal.SIGTERM, signal.default_int_handler)  # removes the unfinished file
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # lets the partial file be removed
     try:
         with _services(data) as services:
             is_advanced = asyncio.run(archive.backup(file, services))
@@ -75,13 +75,13 @@ def backup(
         console.print("The test clock was advanced, so production refuses these data.")
     if data is None:
         console.print(
-            "Keep these keys in another place. The data need them, and the file has none:"
+            "Store these keys separately. They are needed to use the data and are not in the backup:"
         )
         lines = keys
     else:
         from deploy.trial.suite import settings_for
 
-        console.print(f"Keep {data / 'keys'} in another place. A deployment needs these settings:")
+        console.print(f"Store {data / 'keys'} separately. A deployment needs these settings:")
         lines = settings_for(data)
     console.print("\n".join(f"  {line}" for line in lines), markup=False)
 
@@ -97,27 +97,34 @@ def _tidy_folder(file: Path, deleted: Sequence[str], keep_days: int | None) -> N
             console.print(f"Deleted: {old}", markup=False)
         deletion_list.read(beside)
     except ValueError as error:
-        console.print(f"A restoration would stop, because {error}.", markup=False)
+        console.print(f"A restore would fail because {error}.", markup=False)
     except OSError as error:
-        sys.exit(f"The list of deletions is not complete, or an old backup stays: {error}")
+        sys.exit(f"Could not update the deletion list or delete an old backup: {error}")
 
 
 @commands.command()
 def restore(
     file: Annotated[
-        Path, typer.Argument(help="A file from `gongyue backup`.", exists=True, dir_okay=False)
+        Path,
+        typer.Argument(
+            help="A backup file created by `gongyue backup`.", exists=True, dir_okay=False
+        ),
     ],
     administrator: Administrator = None,
     data: Data = None,
     other_keys: Annotated[
         bool,
-        typer.Option("--other-keys", help="Restore although the keys are lost or were replaced."),
+        typer.Option(
+            "--other-keys", help="Restore even if the backup's keys are lost or have been replaced."
+        ),
     ] = False,
 ) -> None:
-    """Restore a backup into empty databases, and migrate them. Use a RabbitMQ without messages.
+    """Restore a backup into empty databases and migrate them. The RabbitMQ queues must be empty.
 
-    Without the administrator's URL, the databases must exist. Run `gongyue migrate` with it afterwards, to protect the history.
-    The deletions in deletions.jsonl beside the file are repeated.
+    Without the administrator URL, the databases must already exist. In that case, run `gongyue migrate` with that URL
+    afterwards to make the history tables append-only.
+
+    The deletions of personal data listed in deletions.jsonl next to the backup file are applied again.
     """
     from deploy.backups import archive, deletion_list
 
@@ -145,7 +152,7 @@ def restore(
         console.print("\n".join(officers), markup=False, emoji=False)
     if unset:
         console.print(
-            f"Set the keys from before the backup when you start the services: {', '.join(unset)}"
+            f"Use the backup's original keys when you start the services: {', '.join(unset)}"
         )
 
 
@@ -154,12 +161,12 @@ def repeat_deletions(
     file: Annotated[
         Path,
         typer.Argument(
-            help="deletions.jsonl, from beside the backups.", exists=True, dir_okay=False
+            help="The deletions.jsonl file from the backup folder.", exists=True, dir_okay=False
         ),
     ],
     data: Data = None,
 ) -> None:
-    """Delete personal data again that came back with older databases. The services can run meanwhile."""
+    """Reapply deletions of personal data after restoring older databases. The services can keep running."""
     listed = _read_list(file)
     with _services(data) as services:
         _repeat(services, listed, file)
@@ -189,7 +196,7 @@ def _repeat(services: "Sequence[Service]", listed: "Sequence[Deletion]", file: P
 
 @contextmanager
 def _services(data: Path | None, *, is_new: bool = False) -> "Iterator[Sequence[Service]]":
-    """The services in the environment, or those of the suite in the folder ``data``."""
+    """Yield the services configured in the environment, or those of the data folder ``data`` if it is given."""
     if data is None:
         from deploy.declared import services
         from shared.settings import reasons

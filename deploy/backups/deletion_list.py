@@ -1,6 +1,7 @@
-"""The list of deletions. It lies beside the backups, because a backup does not know what was deleted after it.
+"""Reads and writes ``deletions.jsonl``, the list of personal data deletions to reapply after a restore.
 
-Each line names a place by its id. Whoever repeats the deletion reads the values there, so the list has no personal data.
+The list is stored next to the backups, because a backup cannot contain deletions made after it. Each line identifies a
+record by id only. The values to delete are looked up in the restored database, so the list contains no personal data.
 """
 
 import os
@@ -18,10 +19,13 @@ LIST = "deletions.jsonl"
 
 
 class Deletion(BaseModel, frozen=True):
-    """A line of the list. ``is_promised``: a person was told that the data go as soon as they need not be kept.
+    """A deletion of personal data, stored as one line of the deletion list.
 
-    ``entered_at``: for a contact, when its register version was entered. After a restore, the register gives the lost versions to
-    other changes, so the version alone can name another address. Lines of 4706886b lack it.
+    ``is_promised`` means that the person was told the data will be deleted as soon as it need not be retained.
+
+    ``entered_at`` is set for contact details and is the time at which their register version was recorded. After a
+    restore, the register reuses lost version numbers for other changes, so the version alone could identify a different
+    address. Lines written by release 4706886b do not have this field.
     """
 
     kind: PlaceKind
@@ -32,14 +36,17 @@ class Deletion(BaseModel, frozen=True):
 
 
 def lines_in(file: Path) -> list[str]:
-    """The lines of a list, also as Notepad and PowerShell save it. A missing file has none."""
+    """Return the lines of a deletion list, or an empty list if the file does not exist.
+
+    The encodings that Notepad and PowerShell write are accepted.
+    """
     content = file.read_bytes() if file.exists() else b""
     encoding = "utf-16" if content.startswith((BOM_UTF16_LE, BOM_UTF16_BE)) else "utf-8-sig"
     return [line.strip() for line in content.decode(encoding, "replace").splitlines()]
 
 
 def is_readable(line: str) -> bool:
-    """Whether a line names a deletion that this release can repeat."""
+    """Check whether a line of the deletion list is a valid deletion that this release can apply."""
     try:
         Deletion.model_validate_json(line)
     except ValidationError:
@@ -48,19 +55,22 @@ def is_readable(line: str) -> bool:
 
 
 def read(file: Path) -> list[Deletion]:
-    """The deletions in a list. Raises ValueError with the first line that is none."""
+    """Parse a deletion list. Raises ``ValueError`` with the number of the first invalid line."""
     lines = lines_in(file)
     for number, line in enumerate(lines, start=1):
         if line and not is_readable(line):
             raise ValueError(
-                f"line {number} of {file.name} is damaged, or from a later release."
-                " Use a whole copy of the list. If there is none, remove that line"
+                f"line {number} of {file.name} is damaged or was written by a later release."
+                " Use an intact copy of the list. If there is none, remove that line"
             )
     return [Deletion.model_validate_json(line) for line in lines if line]
 
 
 def add(file: Path, lines: Iterable[str]) -> None:
-    """Add the lines that a list lacks. One that was cut off gives way to the whole one. Other damaged ones stay."""
+    """Append those of ``lines`` that are not yet in the deletion list.
+
+    A truncated line is replaced by its complete version. Other damaged lines are left in place.
+    """
     known = lines_in(file)
     if new := sorted(set(lines) - {*known, ""}):
         kept = [k for k in known if k.endswith("}") or not any(n.startswith(k) for n in new)]

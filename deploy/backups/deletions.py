@@ -1,4 +1,4 @@
-"""Reads the deletions of personal data from the databases, and repeats them in restored ones."""
+"""Exports deletions of personal data from the databases, and reapplies them after a restore."""
 
 import json
 from collections.abc import Sequence
@@ -11,7 +11,10 @@ from shared.service import Service
 
 
 async def made_in(services: Sequence[Service]) -> list[str]:
-    """A line of the list for each deletion that was carried out or promised. Databases of an earlier release have none."""
+    """Return a JSON line for each completed or promised deletion of personal data.
+
+    The result is empty for databases of an earlier release, which have no ``deletions`` table.
+    """
     database = _database(next(one for one in services if one.repeat_deletions))
     try:
         async with database.read() as db:
@@ -36,7 +39,10 @@ async def made_in(services: Sequence[Service]) -> list[str]:
 
 
 async def repeat(services: Sequence[Service], listed: Sequence[Deletion]) -> int:
-    """Carry out the deletions that the databases do not know, and return their number. Other services follow when they run."""
+    """Apply the listed deletions that are missing from the databases, and return how many were applied.
+
+    Only the service that records deletions is changed directly. The other services catch up when they run.
+    """
     keeper, delete = next((one, one.repeat_deletions) for one in services if one.repeat_deletions)
     database = _database(keeper)
     try:

@@ -1,1 +1,1 @@
-"""The suite in containers: images, jobs that prepare a deployment, and a demonstration through the gateway."""
+"""Container deployment: images, setup jobs, and a demo that runs through the gateway."""

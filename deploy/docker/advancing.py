@@ -1,4 +1,4 @@
-"""Advances the test clock of a deployment, through the databases of its services."""
+"""Advances the test clock of a deployment by writing to the databases of its services."""
 
 from contextlib import AsyncExitStack
 from datetime import timedelta
@@ -9,7 +9,7 @@ from shared.db.database import Database
 
 
 async def advance_deployed(days: int) -> str:
-    """Advance the services that the environment configures. Returns the new procedure time."""
+    """Advance the test clock of the services configured in the environment, and return the new time in ISO format."""
     async with AsyncExitStack() as stack:
         timed = []
         for service in services():

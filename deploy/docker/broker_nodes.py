@@ -1,4 +1,4 @@
-"""Finds nodes of a RabbitMQ cluster that have no copy of a queue, because they joined after it was declared."""
+"""Finds RabbitMQ cluster nodes that have no replica of a queue because they joined after it was declared."""
 
 from collections.abc import Collection
 from urllib.parse import quote
@@ -6,13 +6,13 @@ from urllib.parse import quote
 from deploy.docker.broker_users import management_api
 
 COPIES = 3
-"""The number of copies that RabbitMQ makes of a new queue if the cluster has enough nodes."""
+"""Number of replicas that RabbitMQ creates for a new queue if the cluster has enough nodes."""
 
 
 async def nodes_without_copies(management: str, vhost: str, queues: Collection[str]) -> list[str]:
-    """The nodes that should have a copy of one of the ``queues`` and have none. Raises HTTPStatusError.
+    """Return the names of the nodes that should have a replica of one of the ``queues`` but do not.
 
-    ``management``: the URL of the management API.
+    ``management`` is the URL of the management API. Raises ``HTTPStatusError`` if a request to it fails.
     """
     async with management_api(management) as http:
         nodes = (await http.get("/api/nodes?columns=name")).raise_for_status().json()

@@ -1,7 +1,7 @@
-"""Creates a RabbitMQ user for each service, with only the permissions that it needs, and finds those that lack one.
+"""Creates a least-privilege RabbitMQ user for each service, and finds users with missing permissions.
 
-A service may publish its own events and its answers to other services' requests, bind its queue to the events that it
-consumes according to the catalogue, and read its queue and its dead letters. It may not declare anything.
+A service may publish its own events and its replies to other services' requests, bind its queue to the events that it
+consumes according to the event catalog, and read its queue and its dead-letter queue. It may not declare anything.
 """
 
 import re
@@ -22,13 +22,13 @@ Rights = Mapping[str, str]
 
 
 class BrokerUser(BaseSettings):
-    """The password of a service's user, from ``<SERVICE>_BROKER_PASSWORD``."""
+    """The RabbitMQ password of a service, read from ``<SERVICE>_BROKER_PASSWORD``."""
 
     password: SecretStr
 
 
 def rights_of(service: str) -> dict[str, str]:
-    """Permissions of the user of ``service``, as patterns of exchange and queue names."""
+    """Return the RabbitMQ permissions for ``service``, as regular expressions for exchange and queue names."""
     queue = queue_name(service)
     return {
         "configure": NOTHING,
@@ -38,7 +38,10 @@ def rights_of(service: str) -> dict[str, str]:
 
 
 def topics_of(service: str) -> dict[str, str]:
-    """Patterns of the routing keys that ``service`` may publish with (``write``) and bind its queue to (``read``)."""
+    """Return the RabbitMQ topic permissions for ``service``.
+
+    ``write`` matches the routing keys that it may publish with, and ``read`` those that it may bind its queue to.
+    """
     return {
         "exchange": EVENTS_EXCHANGE,
         "write": f"^({service}|{direct_key('')[:-1]})\\.",
@@ -47,7 +50,10 @@ def topics_of(service: str) -> dict[str, str]:
 
 
 def suffice(service: str, rights: Rights, topics: Rights) -> bool:
-    """Whether these permissions, which another release may have given, are enough for ``service`` today."""
+    """Check whether the given RabbitMQ permissions cover everything that ``service`` needs in this release.
+
+    They may have been granted by a different release.
+    """
     queue = queue_name(service)
     published = [type for type, entry in CATALOG.items() if entry.publisher == service]
     needed = (
@@ -60,19 +66,19 @@ def suffice(service: str, rights: Rights, topics: Rights) -> bool:
 
 
 def vhost_of(broker_url: str) -> str:
-    """The virtual host in an AMQP URL. The default is ``/``."""
+    """Return the virtual host of an AMQP URL, or ``/`` if it has none."""
     return unquote(urlsplit(broker_url).path[1:]) or "/"
 
 
 def management_api(url: str) -> httpx.AsyncClient:
-    """A client of RabbitMQ's management API. ``url``: with an administrator's name and password."""
+    """Return an HTTP client for RabbitMQ's management API. ``url`` must include administrator credentials."""
     return httpx.AsyncClient(base_url=url, timeout=30, trust_env=False)
 
 
 async def make_broker_users(management: str, vhost: str, services: Sequence[str]) -> None:
-    """Create the users of all ``services``, or update their passwords and permissions.
+    """Create the RabbitMQ users of all ``services``, or update their passwords and permissions.
 
-    ``management``: the URL of the management API. Raises HTTPStatusError.
+    ``management`` is the URL of the management API. Raises ``HTTPStatusError`` if a request to it fails.
     """
     within = quote(vhost, safe="")
     async with management_api(management) as http:
@@ -91,7 +97,10 @@ async def make_broker_users(management: str, vhost: str, services: Sequence[str]
 
 
 async def users_lacking_rights(management: str, vhost: str, services: Sequence[str]) -> list[str]:
-    """The ``services`` whose user is missing, or may not do what this release does. Raises HTTPStatusError."""
+    """Return the ``services`` whose RabbitMQ user does not exist or is missing a permission that this release needs.
+
+    Raises ``HTTPStatusError`` if a request to the management API fails.
+    """
     within = quote(vhost, safe="")
     lacking = []
     async with management_api(management) as http:
@@ -99,14 +108,17 @@ async def users_lacking_rights(management: str, vhost: str, services: Sequence[s
             rights = await _found(http, f"/api/permissions/{within}/{service}")
             of_topics = await _found(http, f"/api/topic-permissions/{within}/{service}") or []
             of_events = [topics for topics in of_topics if topics["exchange"] == EVENTS_EXCHANGE]
-            unlimited = {"write": "", "read": ""}  # without topic permissions, all topics are free
+            unlimited = {
+                "write": "",
+                "read": "",
+            }  # without topic permissions, all topics are allowed
             if not rights or not suffice(service, rights, (of_events or [unlimited])[0]):
                 lacking.append(service)
     return lacking
 
 
 async def _found(http: httpx.AsyncClient, path: str) -> Any:
-    """What is at ``path``. None if it does not exist."""
+    """Return the JSON response of a GET request to ``path``, or None on a 404."""
     answer = await http.get(path)
     return None if answer.status_code == httpx.codes.NOT_FOUND else answer.raise_for_status().json()
 

@@ -1,7 +1,7 @@
-"""Creates and migrates the databases of the services on one PostgreSQL server, and protects their history.
+"""Creates and migrates the service databases on one PostgreSQL server, and makes their history append-only.
 
-The history is the register, votes, dockets and acts: ``Service.history``. Its tables belong to the administrator, and a
-service can only insert rows into them.
+The history tables (``Service.history``) hold the member register, votes, case dockets and audit logs. They are owned by
+the database administrator. A service can read them and insert rows, and can update only the columns listed there.
 """
 
 from collections.abc import AsyncIterator, Sequence
@@ -25,10 +25,10 @@ _HAS_MEMBERS = text("SELECT EXISTS (SELECT FROM members) OR EXISTS (SELECT FROM 
 
 
 async def make_databases(administrator: str, services: Sequence[Service]) -> None:
-    """Create missing roles and databases, named as in the services' database URLs, and set the roles' passwords.
+    """Create the missing roles and databases named in the services' database URLs, and set the roles' passwords.
 
-    ``administrator`` is the URL of an account that may create roles and databases. Only its owner may connect to a
-    database.
+    ``administrator`` is the URL of an account that may create roles and databases. Only the owner of a database may
+    connect to it.
     """
     async with _connected(administrator) as connection:
         for service in services:
@@ -43,10 +43,13 @@ def migrate(
     revision: str = "head",
     fill: Step = lambda _connection: None,
 ) -> bool:
-    """Migrate the database of ``service`` to ``revision``, as the ``administrator`` if there is one, and ``fill`` it.
+    """Migrate the database of ``service`` to ``revision``, then call ``fill`` to load data into it.
 
-    Then the history is protected in the same transaction, so it is never open to changes, also if the migration fails.
-    Returns False if a later release has migrated it. Then nothing is changed: only that release knows all of the history.
+    Given an ``administrator`` URL, the migration runs under that account and the history tables are made append-only in
+    the same transaction, so they are never unprotected, even if the migration fails.
+
+    Returns False and changes nothing if a later release has already migrated the database, because only that release
+    knows all of the history tables.
     """
     url = service.settings.database_url.get_secret_value()
     if administrator is None:
@@ -62,7 +65,7 @@ def migrate(
 
 
 async def why_empty(service: Service) -> str | None:
-    """Why the database of ``service`` does not look like that of an association in use. None if it does."""
+    """Return the reason why the database of ``service`` looks unused or is unreadable, or None if it is in use."""
     url = service.settings.database_url.get_secret_value()
     try:
         engine = create_async_engine(url, poolclass=sa.NullPool)
@@ -79,7 +82,10 @@ async def why_empty(service: Service) -> str | None:
 
 
 def protect_history(connection: sa.Connection, service: Service) -> None:
-    """Give the history to the role of ``connection``, and all other tables to that of ``service``."""
+    """Make the history tables append-only for ``service`` by transferring them to the role of ``connection``.
+
+    The service's role owns all other tables. It can update only the history columns listed in ``Service.history``.
+    """
     quote = connection.dialect.identifier_preparer.quote
     role = make_url(service.settings.database_url.get_secret_value()).username or ""
     administrator = connection.scalar(text("SELECT current_user"))
@@ -113,9 +119,7 @@ async def _make_role(
     exists = await connection.fetchval("SELECT true FROM pg_roles WHERE rolname = $1", name)
     verb = "ALTER" if exists else "CREATE"
     await _execute(connection, f"{verb} ROLE %I LOGIN PASSWORD %L", name, password)
-    if (
-        not exists
-    ):  # an administrator that is no superuser needs it to migrate the tables of the role
+    if not exists:  # a non-superuser administrator needs this to migrate the role's tables
         await _execute(connection, "GRANT %I TO CURRENT_USER", name)
 
 
@@ -133,6 +137,6 @@ async def _make_database(
 
 
 async def _execute(connection: asyncpg.Connection, statement: str, *words: str | None) -> None:
-    """Run a statement that PostgreSQL does not accept parameters for. The server quotes the ``words``."""
+    """Execute a statement that cannot take bind parameters, quoting ``values`` with PostgreSQL's ``format()``."""
     quoted = await connection.fetchval("SELECT format($1, VARIADIC $2::text[])", statement, words)
     await connection.execute(quoted)

@@ -1,4 +1,4 @@
-"""Runs the demonstration against a deployment, through its gateway. Requests are retried during interruptions."""
+"""Runs the demo against a deployment through its gateway, retrying requests during outages."""
 
 import asyncio
 import socket
@@ -21,11 +21,14 @@ from shared.settings import SuiteSettings
 PATIENCE_SECONDS = 120
 PAUSE_SECONDS = 0.5
 TEMPORARY = (502, 503, 504)
-"""HTTP statuses of a gateway or service while a component that it needs is down."""
+"""HTTP status codes that the gateway or a service returns while one of its dependencies is down."""
 
 
 class Persistent(httpx.AsyncHTTPTransport):
-    """Retries requests while the deployment is interrupted. Each POST has an idempotency key, so it takes effect once."""
+    """An HTTP transport that retries requests during an outage.
+
+    Each POST gets an idempotency key, so it takes effect only once.
+    """
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
         if request.method == "POST":
@@ -47,11 +50,12 @@ class Persistent(httpx.AsyncHTTPTransport):
 async def play(
     url: str, key_file: Path, console: Console, *, member_list: bytes | None, messy: bytes | None
 ) -> None:
-    """Run the demonstration on the suite at ``url``, then check that all events were handled. Needs an empty register.
+    """Run the demo against the deployment at ``url``, then check that all events were handled.
 
-    ``key_file`` is the key of the development issuer. The demonstration advances the test clock by writing to the databases
-    of the services, which the environment configures. It also runs an HTTP server on this machine, which receives webhooks
-    in the place of the members' own systems. Raises Unexpected.
+    The member register must be empty. ``key_file`` is the signing key of the development token issuer. The demo
+    advances the test clock by writing to the service databases configured in the environment. It also runs an HTTP
+    server on this machine that receives the members' webhooks. Raises ``Unexpected`` if a step or the final check
+    fails.
     """
     suite = SuiteSettings()
     issuer = DevelopmentIssuer(key_file, issuer=suite.issuer, environment=suite.environment)

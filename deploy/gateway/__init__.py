@@ -1,1 +1,1 @@
-"""The gateway of a deployment: its routing table, and the hub with the shared documentation and readiness."""
+"""The gateway's routing table, and the hub app that serves the portal, the API docs and the readiness check."""

@@ -1,1 +1,1 @@
-"""The embedded PostgreSQL server of trials and tests."""
+"""The embedded PostgreSQL server used by trial installations and tests."""

@@ -1,7 +1,7 @@
-"""The cluster in a data folder: creates it, and upgrades it to the newest major version of PostgreSQL in the wheel.
+"""Creates the PostgreSQL cluster in a data folder, and upgrades it to the newest installed major version.
 
-An upgrade works on a copy in ``pgdata.upgrade``, with PostgreSQL's own ``pg_upgrade``. When the copy is complete, the old
-cluster is renamed and the copy takes its place. An upgrade that was interrupted before that has changed nothing.
+An upgrade runs ``pg_upgrade`` to build a copy in ``pgdata.upgrade``. When the copy is complete, the old cluster is
+renamed and the copy takes its place. An upgrade that is interrupted before then changes nothing.
 """
 
 import os
@@ -26,13 +26,14 @@ from deploy.postgres.data_folder import (
 _LOCALE = ["--encoding=UTF8", "--locale=C", "--locale-provider=builtin", "--builtin-locale=C.UTF-8"]
 _INITDB = [*_LOCALE, "--username=postgres", "--auth=trust", "--no-instructions"]
 _SPARE_BYTES = 256 * 1024**2
-"""What an upgrade needs besides the size of the cluster, for the write-ahead log."""
+"""Disk space that an upgrade needs for the write-ahead log, in addition to the size of the cluster."""
 
 
 def ready_cluster(home: Path, *, durable: bool) -> tuple[Account, Path]:
-    """Create or upgrade the cluster in ``home`` if needed. Call it with the folder locked.
+    """Create or upgrade the PostgreSQL cluster in ``home`` if needed. The caller must hold the folder's lock.
 
-    Returns the account for its server and the folder with the server's binaries. Raises PostgresUnavailable.
+    Returns the system account that runs the server and the folder with its binaries. Raises ``PostgresUnavailable`` on
+    failure.
     """
     cluster = home / "pgdata"
     _clear_interrupted(home)
@@ -41,7 +42,7 @@ def ready_cluster(home: Path, *, durable: bool) -> tuple[Account, Path]:
     installed = installations()
     newest = max(installed)
     if not cluster.exists():
-        # initdb writes to a temporary folder, so that an interrupted run is not taken for a complete cluster.
+        # initdb writes to a temporary folder, so that an interrupted run is not mistaken for a complete cluster.
         unfinished = cluster.with_name("pgdata.new")
         shutil.rmtree(unfinished, ignore_errors=True)
         _initdb(account, binaries(account, newest), unfinished, durable)
@@ -73,7 +74,7 @@ def _upgrade(home: Path, account: Account, old: int, new: int, *, durable: bool)
     before, after = binaries(account, old), binaries(account, new)
     account.mkdir(work)
     try:
-        # pg_upgrade needs a cluster that was stopped properly. In this mode the server recovers it and ends.
+        # pg_upgrade needs a cleanly shut down cluster. In single-user mode, the server recovers it and exits.
         code, output = account.run(before / "postgres", "--single", "-D", cluster, "postgres")
         if code == 0:
             _initdb(account, after, work / "pgdata", durable, _checksums(account, before, cluster))
@@ -106,7 +107,10 @@ def _upgrade(home: Path, account: Account, old: int, new: int, *, durable: bool)
 
 
 def _clear_interrupted(home: Path) -> None:
-    """Remove what an upgrade has left. If the old cluster was already renamed, the upgraded one takes its place."""
+    """Remove the working folder of an upgrade, if there is one.
+
+    If the old cluster has already been renamed, the upgraded cluster is moved into its place first.
+    """
     cluster, work = home / "pgdata", home / "pgdata.upgrade"
     if work.exists():
         _end_all_in(work)
@@ -126,14 +130,16 @@ def _refuse_without_space(cluster: Path, purpose: str) -> None:
 
 
 def _checksums(account: Account, programs: Path, cluster: Path) -> str:
-    """The option of initdb for the same checksums as in ``cluster``, which pg_upgrade requires."""
+    """Return the ``initdb`` option that matches the data checksum setting of ``cluster``, as ``pg_upgrade``
+    requires.
+    """
     _, output = account.run(programs / "pg_controldata", cluster)
     version = next(line for line in output.splitlines() if line.startswith("Data page checksum"))
     return "--no-data-checksums" if version.split()[-1] == "0" else "--data-checksums"
 
 
 def _end_all_in(folder: Path) -> None:
-    """End all processes that work in ``folder``: pg_upgrade and what it has started."""
+    """Terminate ``pg_upgrade`` and its children: all processes whose working directory is inside ``folder``."""
     deadline = time.monotonic() + PATIENCE_SECONDS
     while working := [p for p in Path("/proc").glob("[0-9]*") if _is_in(p, folder)]:
         how = signal.SIGTERM if time.monotonic() < deadline else signal.SIGKILL

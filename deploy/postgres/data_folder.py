@@ -1,8 +1,8 @@
 """The data folder of an embedded PostgreSQL server, and the system account that runs the server.
 
-The folder contains ``pgdata`` (the cluster), ``run`` (the folder of the Unix socket, or a link to it if the path would be
-too long), ``server.log`` and ``owner.pid``, a file that the process using the folder locks. If we run as root, the server
-runs under an existing unprivileged account and its files are below ``/var/lib/gongyue``.
+The folder contains ``pgdata`` (the cluster), ``run`` (the Unix socket's folder, or a symlink to it if the path would be
+too long), ``server.log`` and ``owner.pid`` (the lock file of the process that uses the folder). When started as root,
+the server runs under an existing unprivileged account and its files are below ``/var/lib/gongyue``.
 """
 
 import fcntl
@@ -26,15 +26,15 @@ _ENVIRONMENT = {"PATH": os.defpath, "LC_ALL": "C", "TZ": "UTC"}
 
 
 class PostgresUnavailable(RuntimeError):
-    """The server could not be started or rejected a command. The message has the reason."""
+    """Raised when the embedded PostgreSQL server cannot be started or a command on it fails."""
 
 
 class FolderInUse(PostgresUnavailable):
-    """Another process runs a server in the folder."""
+    """Raised when another process is already running a PostgreSQL server in the data folder."""
 
 
 class Account(NamedTuple):
-    """The system account that runs the server. All fields are None if it is our own account."""
+    """The system account that runs the PostgreSQL server. All fields are None for the current user."""
 
     user: int | None = None
     group: int | None = None
@@ -80,9 +80,9 @@ class Account(NamedTuple):
 
 
 def remove_abandoned(parent: Path, prefix: str) -> None:
-    """Remove the data folders that dead processes left in ``parent``, with names that begin with ``prefix``.
+    """Remove the data folders in ``parent`` whose names start with ``prefix`` and whose owner process has died.
 
-    Servers that still run in them are stopped first. Folders of running processes and of other accounts are kept.
+    Servers still running in them are stopped first. Folders of running processes and of other users are left alone.
     """
     for left in parent.glob(f"{prefix}*"):
         # owner.pid is empty if its process has created but not yet locked it.
@@ -96,7 +96,10 @@ def remove_abandoned(parent: Path, prefix: str) -> None:
 
 
 def account_for(cluster: Path) -> Account:
-    """The account for the server of ``cluster``: ours, or if we are root, the cluster's owner or an unprivileged one."""
+    """Return the system account that should run the server for ``cluster``.
+
+    This is the current user or, when running as root, the cluster's owner or an unprivileged account.
+    """
     if os.geteuid() != 0:
         return Account()
     if cluster.exists():
@@ -107,12 +110,12 @@ def account_for(cluster: Path) -> Account:
             entry = pwd.getpwnam(name)
             return Account(entry.pw_uid, entry.pw_gid, [])
     raise PostgresUnavailable(
-        "PostgreSQL does not run as root, and there is no account postgres or nobody"
+        "PostgreSQL cannot run as root, and neither the user postgres nor the user nobody exists"
     )
 
 
 def new_folder(prefix: str, base: str | None = None) -> Path:
-    """Make a folder with a unique name: in ``base``, or below ``/var/lib/gongyue`` if we are root."""
+    """Create a folder with a unique name in ``base``, or below ``/var/lib/gongyue`` when running as root."""
     if os.geteuid() != 0:
         return Path(tempfile.mkdtemp(prefix=prefix, dir=base))
     if not _ROOT_HOME.exists():
@@ -124,14 +127,18 @@ def new_folder(prefix: str, base: str | None = None) -> Path:
 
 
 def temporary_home() -> Path:
-    """Make a folder for a temporary server, and remove the ones that dead processes left."""
+    """Create the data folder for a temporary server, and remove those left behind by dead processes."""
     home = new_folder(_TEMPORARY)
     remove_abandoned(home.parent, _TEMPORARY)
     return home
 
 
 def persistent_home(data: Path) -> Path:
-    """The folder ``data``, created if missing. It may be a link to another folder. Raises PostgresUnavailable."""
+    """Return the resolved path of the data folder ``data``, creating the folder if needed.
+
+    If the server's account cannot access the folder and it is empty, it is replaced by a symlink to an accessible one.
+    Raises ``PostgresUnavailable`` if the folder is unusable.
+    """
     home = data.resolve()
     if not home.exists():
         home.mkdir(parents=True, exist_ok=True)
@@ -141,7 +148,7 @@ def persistent_home(data: Path) -> Path:
     if account_for(home / "pgdata").may("test", "-x", home):
         return home
     if any(home.iterdir()):
-        raise PostgresUnavailable(f"PostgreSQL's account cannot reach data folder {home}")
+        raise PostgresUnavailable(f"PostgreSQL's account cannot access data folder {home}")
     elsewhere = new_folder(f"{home.name}-")
     home.rmdir()
     home.symlink_to(elsewhere)
@@ -149,7 +156,7 @@ def persistent_home(data: Path) -> Path:
 
 
 def claim_folder(home: Path, create: int = 0) -> int | None:
-    """Lock the folder until this process ends. Returns the lock's file descriptor, or None if the folder is in use."""
+    """Lock a data folder until this process exits. Returns the lock's file descriptor, or None if it is in use."""
     claim = os.open(home / "owner.pid", os.O_RDWR | os.O_NOFOLLOW | create, 0o644)
     try:
         fcntl.flock(claim, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -162,7 +169,7 @@ def claim_folder(home: Path, create: int = 0) -> int | None:
 
 
 def make_sockets(home: Path, account: Account) -> Path:
-    """Make an empty folder for the server's Unix socket. Its path is short enough for a socket address."""
+    """Create and return an empty folder for the server's Unix socket, with a path short enough for a socket address."""
     remove_sockets(home)
     folder = home / "run"
     if len(os.fsencode(folder / ".s.PGSQL.65535.lock")) >= _SOCKET_PATH_LIMIT:
@@ -174,14 +181,14 @@ def make_sockets(home: Path, account: Account) -> Path:
 
 
 def remove_sockets(home: Path) -> None:
-    """Remove the folder of the Unix socket, also if it is only linked."""
+    """Remove the Unix socket's folder, and the symlink to it if there is one."""
     folder = home / "run"
     shutil.rmtree(folder.resolve(), ignore_errors=True)
     folder.unlink(missing_ok=True)
 
 
 def end_orphan(cluster: Path) -> None:
-    """Stop a server whose owner process died. Call it with the folder locked."""
+    """Stop a PostgreSQL server whose owner process has died. The caller must hold the data folder's lock."""
     pid_file = cluster / "postmaster.pid"
     first = "".join(lines_of(pid_file)[:1])
     pid = int(first) if first.isdigit() else 0
@@ -191,7 +198,7 @@ def end_orphan(cluster: Path) -> None:
             os.kill(pid, signal.SIGINT if time.monotonic() < deadline else signal.SIGQUIT)
         time.sleep(0.02)
     if Path(f"/proc/{pid}").exists():
-        # Another process now has this id. PostgreSQL would take it for a running server and not start.
+        # Another process has reused the PID. PostgreSQL would mistake it for a running server and not start.
         pid_file.unlink(missing_ok=True)
 
 
@@ -202,7 +209,7 @@ def _works_in(pid: int, cluster: Path) -> bool:
 
 
 def lines_of(path: Path) -> list[str]:
-    """The lines of a file; an empty list if it does not exist."""
+    """Return the lines of a file, or an empty list if it does not exist."""
     with suppress(FileNotFoundError):
         return path.read_text(errors="replace").splitlines()
     return []

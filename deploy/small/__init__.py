@@ -1,1 +1,1 @@
-"""One small server: installs ``gongyue serve`` beside PostgreSQL and Caddy, backs it up, and upgrades it."""
+"""Single-server deployment: installs ``gongyue serve`` with PostgreSQL and Caddy, backs it up and upgrades it."""

@@ -1,4 +1,7 @@
-"""Reads what people type into the installer, also with a Chinese keyboard. Each function raises Stop if it cannot."""
+"""Parsers for the answers typed into the installer, including full-width input from Chinese keyboards.
+
+The parsers raise ``Stop`` on invalid input.
+"""
 
 import re
 from urllib.parse import quote
@@ -8,21 +11,21 @@ from shared.kernel.addresses import address_in, is_mail_address
 from shared.kernel.keys import keys_in
 from shared.settings import RESERVED
 
-SECRET = "AGE-SECRET-KEY-1"  # noqa: S105 - how every key of age begins
+SECRET = "AGE-SECRET-KEY-1"  # noqa: S105 - the prefix of every age key
 _MISREAD = str.maketrans("OBI1", "08LL")
-"""A key of age has none of the first four characters."""
+"""Translation table for commonly misread characters. An age key never contains O, B, I or 1."""
 
 STARTTLS_PORTS = frozenset({25, 80, 587, 2525, 2587})
 _HOST = r"[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?"
 
 
 def plain(typed: str) -> str:
-    """``typed`` in lower case, without wide and invisible characters."""
+    """Normalize typed input: lowercase it, convert full-width characters to ASCII and drop invisible ones."""
     return address_in(typed).replace("。", ".").lower()
 
 
 def host_name(typed: str) -> str:
-    """The host name of the installation, from a name or an address."""
+    """Parse the installation's host name from a domain name or URL."""
     name = plain(typed).removeprefix("https://").removeprefix("http://").rstrip("/.")
     try:
         name = name.encode("idna").decode()
@@ -31,59 +34,62 @@ def host_name(typed: str) -> str:
     if not re.fullmatch(rf"{_HOST}\.[a-z][a-z0-9-]+", name) or name.endswith(RESERVED):
         raise Stop(
             "请输入域名，如 gongyue.association.cn。不能使用 IP 地址。",
-            "Type a host name such as gongyue.association.cn. An IP address will not do.",
+            "Enter a host name such as gongyue.association.cn. An IP address cannot be used.",
         )
     return name
 
 
 def address(typed: str) -> str:
-    """An e-mail address."""
+    """Validate and normalize an e-mail address."""
     if not is_mail_address(plain(typed)):
-        raise Stop("这不是电子邮箱地址。", "This is no e-mail address.")
+        raise Stop("这不是电子邮箱地址。", "This is not a valid e-mail address.")
     return plain(typed)
 
 
 def server(typed: str, port: int) -> tuple[str, int]:
-    """The host and the port of a server. ``port``: the usual one."""
+    """Parse ``host[:port]`` into a ``(host, port)`` tuple, using ``port`` as the default port."""
     found = re.fullmatch(rf"(?:[a-z]+://)?({_HOST})(?::([0-9]{{1,5}}))?/?", plain(typed))
     if not found or not 0 < int(found[2] or port) < 65536:
         raise Stop(
             f"请输入服务器的名称，可加端口，如 server.cn:{port}。",
-            f"Type the name of the server, with its port if you like: server.cn:{port}.",
+            f"Enter the server's host name, optionally with a port, such as server.cn:{port}.",
         )
     return found[1], int(found[2] or port)
 
 
 def mail_url(host: str, port: int, account: str, password: str) -> str:
-    """The setting for a mail server. On the ports in ``STARTTLS_PORTS``, encryption begins after the greeting."""
+    """Build the URL of an SMTP server. Ports in ``STARTTLS_PORTS`` use STARTTLS, and all others implicit TLS."""
     scheme = "smtp" if port in STARTTLS_PORTS else "smtps"
     login = f"{quote(account, safe='')}:{quote(password, safe='')}@" if password else ""
     return f"{scheme}://{login}{host}:{port}"
 
 
 def is_yes(typed: str) -> bool:
-    """Yes or no."""
+    """Parse a yes/no answer in English or Chinese, and return True for yes."""
     if plain(typed) not in ("y", "yes", "是", "n", "no", "否"):
         raise Stop("请输入 yes（是）或 no（否）。", "Type yes or no.")
     return plain(typed) in ("y", "yes", "是")
 
 
 def authority_key(typed: str) -> str:
-    """The key of the supervising authority, also with the name of its setting."""
+    """Parse the supervising authority's key, ignoring a ``CASES_AUTHORITY_KEY=`` prefix, and return it as hex."""
     key = re.sub(r"^CASES_AUTHORITY_KEY=", "", "".join(typed.split()))
     try:
         (found,) = keys_in(key)
     except ValueError:
-        raise Stop("密钥应有 64 个字符。", "The key has 64 characters.") from None
+        raise Stop("密钥应有 64 个字符。", "The key must be 64 characters long.") from None
     return found.hex()
 
 
 def in_groups(secret: str) -> list[str]:
-    """The password of the backups as it is printed, from a key of age."""
+    """Split an age secret key, without its prefix, into the six-character groups shown as the backup password."""
     return re.findall(".{1,6}", secret.removeprefix(SECRET))
 
 
 def secret_of(typed: str) -> str:
-    """The key of age for a password that somebody has read from paper. age notices other mistakes by a checksum."""
+    """Convert a backup password that was typed from paper back to an age secret key.
+
+    Commonly misread characters are corrected. Other typos are detected by the checksum in age keys.
+    """
     letters = re.sub(r"[\s-]", "", plain(typed).upper().removeprefix(SECRET))
     return SECRET + letters.translate(_MISREAD)

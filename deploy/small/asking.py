@@ -1,4 +1,4 @@
-"""Asks a question in the terminal, in both languages, until the answer can be read."""
+"""Terminal prompts in Chinese and English."""
 
 import sys
 from collections.abc import Callable
@@ -11,7 +11,10 @@ Answer = TypeVar("Answer")
 
 
 def ask(zh: str, en: str, read: Callable[[str], Answer], default: str = "") -> Answer:
-    """What ``read`` makes of the answer. The key Enter alone means ``default``."""
+    """Prompt until ``read`` accepts the input without raising ``Stop``, and return the parsed value.
+
+    Empty input is replaced by ``default``.
+    """
     say(f"\n{zh}", en)
     while True:
         try:
@@ -21,6 +24,6 @@ def ask(zh: str, en: str, read: Callable[[str], Answer], default: str = "") -> A
 
 
 def ask_secret(zh: str, en: str) -> str:
-    """A password, which the terminal does not show."""
-    say(f"\n{zh}（输入时不显示）", f"{en} (It is not shown.)")
+    """Prompt for a password without echoing it."""
+    say(f"\n{zh}（输入时不显示）", f"{en} (Input is hidden.)")
     return (getpass("> ") if sys.stdin.isatty() else input("> ")).strip()

@@ -1,6 +1,7 @@
-"""Makes a backup with settings and keys, and sends it away, encrypted.
+"""Creates backups that include settings and keys, and uploads them, encrypted, to the SFTP server.
 
-It is a file of ``gongyue backup`` with two more entries, which are those that a deployment in containers keeps beside its backups.
+A backup is a ``gongyue backup`` archive with two extra entries: the files that a container deployment stores next to
+its backups.
 """
 
 import hashlib
@@ -23,11 +24,11 @@ from deploy.small.system import BACKUPS, KEYS, RELEASE, Stop, run
 
 SETTINGS, SIGN_IN = "server/.env", "server/sign-in.tar"
 SENT, FAULT = BACKUPS / "sent", BACKUPS / "fault"
-"""The first is as old as the last backup that left. The second says why the one after it failed."""
+"""Status files: the first is touched after each successful upload, the second holds the error of a failed backup."""
 
 DELETIONS = BACKUPS / LIST
 FORMER_MARKS = "FORMER_MARKS"
-"""The setting with the marks of the servers that this one replaces."""
+"""Name of the setting that lists the marks (backup file name suffixes) of the servers that this server replaces."""
 
 HERE_DAYS, AWAY_DAYS = 7, 30
 
@@ -36,13 +37,16 @@ NAME = re.compile(r"gongyue-(\d{4}-\d\d-\d\d-\d{6})-([0-9a-f]{6})\.zip(\.age)?")
 
 
 def make() -> Path:
-    """Save data, settings and keys in a new file on this server, which only root can read. Raises Stop and OSError."""
+    """Back up data, settings and keys to a local file that only root can read, and return its path.
+
+    Expired local backups are deleted. Raises ``Stop`` or ``OSError`` on failure.
+    """
     present = settings.read()
     zone = ZoneInfo(present.get("GONGYUE_ZONE", "Asia/Shanghai"))
     now = datetime.fromtimestamp(time.time(), zone)
     with workshop() as folder:
         for name in outdated((file.name for file in BACKUPS.iterdir()), marks(), HERE_DAYS):
-            (BACKUPS / name).unlink()  # first, so that a full disk gets room
+            (BACKUPS / name).unlink()  # delete first, in case the disk is full
         draft = folder / f"gongyue-{now:{_TIME}}-{mark()}.zip"
         run(RELEASE / "gongyue", "backup", draft, settings=present)
         add(DELETIONS, lines_in(folder / LIST))
@@ -54,17 +58,20 @@ def make() -> Path:
 
 
 def send(file: Path) -> Place:
-    """Encrypt a backup, send it to the place for backups, and delete the old ones there. Raises Stop and OSError."""
+    """Encrypt a backup, upload it to the SFTP folder, and return that folder.
+
+    Expired backups in the folder are deleted. Raises ``Stop`` or ``OSError`` on failure.
+    """
     server = settings.read(settings.SERVER)
     place = Place.of(server)
     if place is None:
         raise Stop(
             "备份只存放在本服务器上，会随服务器一同丢失。请运行：sudo gongyue-server change backups",
-            "Backups lie only on this server, and would be lost with it. Run: sudo gongyue-server change backups",
+            "Backups are stored only on this server and would be lost with it. Run: sudo gongyue-server change backups",
         )
     there = place.sizes()
     unfinished = [name for name in there if name.endswith(f"-{mark()}.zip.age.part")]
-    place.delete(*outdated(there, marks(), AWAY_DAYS), *unfinished)  # first, as on the disk
+    place.delete(*outdated(there, marks(), AWAY_DAYS), *unfinished)  # delete first, to free space
     deletions.send(DELETIONS, place, mark())
     with workshop() as folder:
         sealed = folder / f"{file.name}.age"
@@ -75,7 +82,10 @@ def send(file: Path) -> Place:
 
 
 def make_and_send() -> tuple[Path, Place]:
-    """Make a backup and send it. Raises Stop, and notes the reason for the check in the morning."""
+    """Create and upload a backup, and return the local file and the SFTP folder.
+
+    On failure, the error is saved for the morning health check and raised again.
+    """
     try:
         file = make()
         place = send(file)
@@ -87,24 +97,33 @@ def make_and_send() -> tuple[Path, Place]:
 
 
 def mark() -> str:
-    """What the names of this server's backups end with."""
+    """Return this server's mark: a short hash of its id, used as the suffix of its backup file names."""
     return hashlib.sha256(settings.read(settings.SERVER)["SERVER_ID"].encode()).hexdigest()[:6]
 
 
 def marks() -> set[str]:
-    """The marks of the backups that this server deletes when they are old."""
+    """Return the marks (file name suffixes) of the servers whose expired backups this server deletes.
+
+    These are its own mark and those of the servers that it replaces.
+    """
     return {mark(), *settings.read(settings.SERVER).get(FORMER_MARKS, "").split()}
 
 
 def inherit(name: str) -> None:
-    """Look after the backups of the server that made the restored one. Until then, a new server deletes none of them."""
+    """Take over the cleanup of expired backups from the server that made the restored backup ``name``.
+
+    A new server deletes none of another server's backups until it has restored one of them.
+    """
     if (found := NAME.fullmatch(name)) and found[2] not in marks():
         former = " ".join(sorted({*marks(), found[2]} - {mark()}))
         settings.write({**settings.read(settings.SERVER), FORMER_MARKS: former}, settings.SERVER)
 
 
 def outdated(names: Iterable[str], own: Collection[str], days: int) -> list[str]:
-    """The backups with a mark in ``own`` that are ``days`` older than the newest of them. The last three always stay."""
+    """Return the names of the backups that are more than ``days`` days older than the newest backup.
+
+    Only backups whose server mark is in ``own`` are considered, and the newest three are never returned.
+    """
     found = (NAME.fullmatch(name) for name in names)
     made = sorted(
         (datetime.strptime(one[1], _TIME).replace(tzinfo=UTC), one[0])
@@ -116,7 +135,7 @@ def outdated(names: Iterable[str], own: Collection[str], days: int) -> list[str]
 
 @contextmanager
 def workshop() -> Iterator[Path]:
-    """An empty folder for large files, on the disk. What a killed command has left in it is deleted."""
+    """Yield an empty on-disk folder for large temporary files. Leftovers of a killed command are deleted first."""
     folder = BACKUPS / "unfinished"
     BACKUPS.mkdir(mode=0o700, exist_ok=True)
     rmtree(folder, ignore_errors=True)

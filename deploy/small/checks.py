@@ -1,4 +1,4 @@
-"""Finds what is wrong with the server. Nobody watches metrics here, so the operator gets it by e-mail."""
+"""Health checks for the small server. Problems are e-mailed to the operator, because metrics are not monitored."""
 
 import shutil
 import socket
@@ -17,24 +17,25 @@ FREE_BYTES = 2**30
 
 
 def faults() -> list[Stop]:
-    """All that is wrong."""
+    """Run all health checks and return the problems found."""
     present = settings.read()
     here = [*of_settings(settings.SUITE), *_of_backups(), *_of_upgrades(), *_of_disk()]
     return [*here, *(list(_of_caddy()) or of_certificate(present)), *of_suite(present)]
 
 
 def of_settings(file: Path) -> Iterator[Stop]:
-    """Whether systemd can read the settings in ``file``."""
+    """Yield a problem if systemd would read the settings in ``file`` differently than this tool does."""
     if not settings.is_plain(file):
         yield Stop(
             f"{file} 是按 Windows 的格式保存的，系统下次可能无法启动。请再输入一次安装的第三行。",
-            f"{file} was saved in a format of Windows, so the next start can fail. Type the third line of the installation again.",
+            f"{file} was saved in a format of Windows, so the next start may fail. Run the installer again"
+            " (the third installation command).",
         )
     if numbers := ", ".join(map(str, settings.ambiguous_lines(file))):
         yield Stop(
             f"{file} 第 {numbers} 行：运行中的系统读到的值与自检读到的不同。请写成 名称='值'，不加 export，注释另起一行。",
-            f"{file}, line {numbers}: the service reads another value than this check. Write NAME='value', without export, and"
-            " with comments on lines of their own.",
+            f"{file}, line {numbers}: the running service reads a different value than this check does."
+            " Write NAME='value' without export, and put comments on their own lines.",
         )
 
 
@@ -60,24 +61,28 @@ def _of_backups() -> Iterator[Stop]:
     if backups.FAULT.exists() or time.time() - sent > BACKUP_HOURS * HOUR:
         yield Stop(
             "最近一次备份未能发往别处。请再试一次：sudo gongyue-server backup",
-            "The last backup has not left this server. Try again: sudo gongyue-server backup",
+            "The last backup has not left this server: it was not created or not uploaded."
+            " Try again: sudo gongyue-server backup",
             backups.FAULT.read_text() if backups.FAULT.exists() else "",
         )
 
 
 def _of_disk() -> Iterator[Stop]:
-    """The next backup needs room twice, because it is also encrypted."""
+    """Yield a problem if disk space is low. A backup needs twice its size, because an encrypted copy is made."""
     largest = max((file.stat().st_size for file in BACKUPS.glob("*.zip")), default=0)
     free = min(shutil.disk_usage(folder).free for folder in (BACKUPS.parent, "/var/lib/postgresql"))
     if free < FREE_BYTES + 2 * largest:
         yield Stop(
             f"磁盘仅剩 {free // 2**20} MB。请向服务商申请扩容。",
-            f"The disk has only {free // 2**20} MB left. Ask your provider for a larger one.",
+            f"Only {free // 2**20} MB of disk space is left. Ask your hosting provider for a larger disk.",
         )
 
 
 def of_certificate(present: Mapping[str, str], seconds: int = 0) -> Iterator[Stop]:
-    """Whether Caddy has a certificate, within ``seconds``. It gets one only if the Internet reaches it by its name."""
+    """Yield a problem if Caddy has no valid TLS certificate after waiting up to ``seconds``.
+
+    Caddy can obtain a certificate only if the server is reachable from the Internet under its host name.
+    """
     host = urlsplit(present["GONGYUE_PUBLIC_URL"]).hostname or ""
     end = time.monotonic() + seconds
     while not (is_good := _has_certificate(host)) and time.monotonic() < end:
@@ -86,9 +91,9 @@ def of_certificate(present: Mapping[str, str], seconds: int = 0) -> Iterator[Sto
         yield Stop(
             f"{host} 还打不开，或其证书未能续期。请检查：域名是否指向本服务器，安全组是否开放 80 和 443 端口，是否已完成 ICP 备案。"
             "域名有误时：sudo gongyue-server change address",
-            f"{host} has no certificate, or it was not renewed. Does the name lead to this server? Does the provider's"
-            " firewall open the ports 80 and 443? In mainland China, is the ICP filing complete? If the name is wrong, run:"
-            " sudo gongyue-server change address",
+            f"{host} has no TLS certificate, or it was not renewed. Check that the host name points to this server,"
+            " that your provider's firewall allows ports 80 and 443, and, in mainland China, that the ICP filing is"
+            " complete. If the host name is wrong, run: sudo gongyue-server change address",
         )
 
 
@@ -102,16 +107,16 @@ def _has_certificate(host: str) -> bool:
     except OSError:
         return False
     first, last = (ssl.cert_time_to_seconds(str(certificate[n])) for n in ("notBefore", "notAfter"))
-    # Caddy renews a certificate when a third of its time is left.
+    # Caddy renews a certificate when a third of its lifetime is left.
     return last - time.time() > (last - first) / 8
 
 
 def of_suite(present: Mapping[str, str]) -> Iterator[Stop]:
-    """What ``gongyue check`` finds, and whether the suite runs."""
+    """Yield a problem if the Gongyue service is not running, and another if ``gongyue check`` fails."""
     if attempt("systemctl", "is-active", "gongyue").returncode:
         yield Stop(
             "系统没有运行。请运行：sudo systemctl restart gongyue",
-            "Gongyue does not run. Run: sudo systemctl restart gongyue",
+            "Gongyue is not running. Run: sudo systemctl restart gongyue",
         )
     command = (RELEASE / "gongyue", "check", "--gateway", INSIDE)
     checked = attempt(*command, account=SERVICE, settings=present)
@@ -119,6 +124,6 @@ def of_suite(present: Mapping[str, str]) -> Iterator[Stop]:
         wrong = [line for line in checked.stdout.splitlines() if not line.startswith("✓")]
         yield Stop(
             "系统自检发现问题：",
-            "The check of the suite has found:",
+            "Gongyue's self-check found problems:",
             "\n".join(wrong) or checked.stderr,
         )

@@ -1,4 +1,4 @@
-"""The command ``gongyue-server``: looks after one small server."""
+"""The ``gongyue-server`` command, which manages a single-server installation."""
 
 import os
 import secrets
@@ -18,7 +18,7 @@ from deploy.small.system import KEYS, RELEASE, SERVICE, Stop, alone, run, say, s
 app = typer.Typer(
     no_args_is_help=True,
     add_completion=False,
-    help="Looks after Gongyue on this server. 管理本服务器上的公约系统。",
+    help="Manage Gongyue on this server. 管理本服务器上的公约系统。",
     pretty_exceptions_enable=False,
 )
 
@@ -30,7 +30,7 @@ FIRST_QUESTIONS = (
     (SERVER, "BACKUP_PUBLIC_KEY", questions.password),
     (SERVER, "UPGRADE_AT_NIGHT", questions.upgrades),
 )
-"""The file for the answers, the setting that shows that a question was answered, and the question."""
+"""The installer's questions, as (settings file, setting that marks the question as answered, prompt function)."""
 
 CHANGES = {
     "address": (SUITE, questions.address),
@@ -46,7 +46,10 @@ Topic = StrEnum("Topic", list(CHANGES))  # type: ignore[misc]
 
 @app.command(hidden=True)
 def install() -> None:
-    """Ask what is not known yet, and start. Each answer is kept at once, so that a broken connection loses none."""
+    """Ask the setup questions that are still unanswered, then start Gongyue.
+
+    Each answer is saved immediately, so none is lost if the connection drops.
+    """
     settings.write({"SERVER_ID": secrets.token_hex(8), **settings.read(SERVER)}, SERVER)
     settings.write(settings.closed_if_new(settings.read()))
     for file, name, question in FIRST_QUESTIONS:
@@ -57,7 +60,7 @@ def install() -> None:
         releases.start()
         try:
             backups.make_and_send()
-        except Stop as error:  # the suite can be used meanwhile
+        except Stop as error:  # Gongyue is usable even if the first backup fails
             show(f"\n{error}")
     present = settings.read()
     _end_if([*checks.of_certificate(present, CERTIFICATE_SECONDS), *checks.of_suite(present)])
@@ -67,14 +70,14 @@ def install() -> None:
 
 @app.command(hidden=True)
 def start() -> None:
-    """Let this release serve. Other releases call it."""
+    """Activate and start this release. Called by other releases during an upgrade or rollback."""
     releases.start()
 
 
 @app.command()
 def check(tell: Annotated[bool, typer.Option(hidden=True)] = False) -> None:
-    """检查有无问题。 Say what is wrong."""
-    known()  # for the day on which PostgreSQL is what fails
+    """检查有无问题。 Check the server for problems."""
+    known()  # refresh the cached officers, in case PostgreSQL fails later
     errors = checks.faults()
     if errors and tell:
         _tell("公约系统需要处理 · Gongyue needs your attention", "\n\n".join(map(str, errors)))
@@ -85,31 +88,40 @@ def check(tell: Annotated[bool, typer.Option(hidden=True)] = False) -> None:
 
 @app.command()
 def backup() -> None:
-    """立即备份。 Make a backup now, and send it away."""
+    """立即备份。 Create a backup now and upload it to the SFTP server."""
     with alone():
         file, place = backups.make_and_send()
-    say(f"已备份至 {file} 和 {place.host}。", f"The backup is in {file}, and on {place.host}.")
+    say(
+        f"已备份至 {file} 和 {place.host}。",
+        f"The backup was saved to {file} and uploaded to {place.host}.",
+    )
 
 
 @app.command()
 def restore(
     file: Annotated[
         Path | None,
-        typer.Argument(exists=True, dir_okay=False, help="Default: choose from a list."),
+        typer.Argument(
+            exists=True, dir_okay=False, help="The backup file. Omit it to choose from a list."
+        ),
     ] = None,
     env: Annotated[
-        Path | None, typer.Option(exists=True, dir_okay=False, help="From containers: .env")
+        Path | None,
+        typer.Option(exists=True, dir_okay=False, help="The .env file of a container deployment."),
     ] = None,
     sign_in: Annotated[
-        Path | None, typer.Option(exists=True, dir_okay=False, help="From containers: sign-in.tar")
+        Path | None,
+        typer.Option(
+            exists=True, dir_okay=False, help="The sign-in.tar file of a container deployment."
+        ),
     ] = None,
     other_keys: Annotated[
-        bool, typer.Option("--other-keys", help="Restore although the keys are lost.")
+        bool, typer.Option("--other-keys", help="Restore even if the backup's keys are lost.")
     ] = False,
 ) -> None:
-    """从备份恢复。 Replace the data by those of a backup."""
+    """从备份恢复。 Replace the current data with a backup."""
     restoring.restore(file, env, sign_in, other_keys=other_keys)
-    say("已恢复。", "The backup is restored.")
+    say("已恢复。", "The backup has been restored.")
 
 
 @app.command()
@@ -117,24 +129,24 @@ def upgrade() -> None:
     """升级到最新版本。 Install the newest release."""
     with alone():
         if commit := releases.newer():
-            say("正在升级，需要几分钟。", "Upgrading, which takes some minutes.")
+            say("正在升级，需要几分钟。", "Upgrading. This takes a few minutes.")
             releases.upgrade(commit)
         releases.FAULT.unlink(missing_ok=True)
     name = releases.name_of(releases.CURRENT.resolve())
-    say(f"正在运行最新版本：{name}", f"The newest release runs: {name}")
+    say(f"正在运行最新版本：{name}", f"Running the newest release: {name}")
 
 
 @app.command()
 def back() -> None:
-    """退回上一个版本，数据不变。 Return to the release before. All data stay."""
+    """退回上一个版本，数据不变。 Roll back to the previous release. The data is not changed."""
     with alone():
         name = releases.name_of(releases.back())
-    say(f"已退回 {name}。", f"{name} runs again.")
+    say(f"已退回 {name}。", f"Rolled back to {name}.")
 
 
 @app.command()
 def change(topic: Topic) -> None:
-    """更改设置。 Answer a question of the installer again."""
+    """更改设置。 Change a setting that was chosen during installation."""
     file, question = CHANGES[topic]
     answered = question(settings.read(file))
     with alone():
@@ -147,26 +159,30 @@ def change(topic: Topic) -> None:
             settings.write(before, file)
             releases.start()
             raise
-    say("已更改。", "It is changed.")
+    say("已更改。", "The setting has been changed.")
     if question in (questions.backups, questions.password):
         backup()
 
 
 @app.command()
 def new_phone(address: str) -> None:
-    """让丢了手机和备用码的官员重设验证器应用。 Let an officer who has lost phone and printed codes set up another app."""
+    """让丢了手机和备用码的官员重设验证器应用。 Reset 2FA for an officer who has lost their authenticator app and recovery codes."""
     command = (RELEASE / "gongyue", "new-phone", "--key-file", KEYS / "issuer.json", "--", address)
     with alone():
         run(*command, account=SERVICE, settings={})
     say(
         f"请让 {address} 立即登录并设置应用。在此之前，只凭邮件即可登录。",
-        f"Let {address} sign in now and set up an app. Until then, the e-mail is enough to sign in.",
+        f"Ask {address} to sign in now and set up an authenticator app. Until then, the e-mailed code alone"
+        " is enough to sign in.",
     )
 
 
 @app.command(hidden=True)
 def night() -> None:
-    """Make a backup, and install a new release if the office wants it. The check in the morning reports failures."""
+    """Run the nightly job: create a backup, and install a new release if automatic upgrades are enabled.
+
+    Failures are reported by the morning health check.
+    """
     with alone():
         try:
             backups.make_and_send()
@@ -198,7 +214,7 @@ def _upgrade_and_tell() -> None:
 def _tell(subject: str, text: str) -> None:
     try:
         mail.tell_operators(settings.read(), subject, text)
-    except Stop as error:  # the log still gets what there was to tell
+    except Stop as error:  # a mail failure must not keep the problem itself out of the log
         show(str(error))
 
 
@@ -208,11 +224,11 @@ def _end_if(errors: list[Stop]) -> None:
 
 
 def main() -> None:
-    """Entry point of the command."""
+    """Run the ``gongyue-server`` command. Everything except ``--help`` requires root."""
     if os.geteuid() != 0 and "--help" not in sys.argv:
         sys.exit("请用 sudo 运行。 Run this with sudo.")
     os.umask(0o022)
-    # An upgrade or a restoration must not stop half way because the terminal has lost its connection.
+    # An upgrade or restore must not be aborted halfway because the terminal disconnects.
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:

@@ -1,6 +1,6 @@
-"""Keeps the list of deletions in the place for backups too, so that a new server finds it.
+"""Copies the list of personal data deletions to and from the SFTP backup folder, so that a new server finds it.
 
-It has only ids, so it is not encrypted, and needs no sheet with a password.
+The list contains only ids, so it is not encrypted and can be read without the backup password.
 """
 
 import re
@@ -14,11 +14,17 @@ from deploy.small.place import Place
 from deploy.small.system import Stop
 
 NAME = re.compile(r"deletions-([0-9a-f]{6})-(\d+)\.jsonl")
-"""With the mark of the server and the number of lines. SFTP cannot replace a file in one step, so a longer list gets a new name."""
+"""Pattern for the file name of an uploaded deletion list, which contains the server's mark and the line count.
+
+SFTP cannot replace a file atomically, so a longer list gets a new name.
+"""
 
 
 def send(file: Path, place: Place, mark: str) -> None:
-    """Send the list if it has grown or was cut off there, and then delete this server's shorter ones. Raises Stop."""
+    """Upload the deletion list if it has grown or the remote copy is truncated.
+
+    This server's shorter lists are then deleted from the SFTP folder. Raises ``Stop`` on failure.
+    """
     count = len(deletion_list.lines_in(file))
     name, there = f"deletions-{mark}-{count}.jsonl", place.sizes()
     if not count or there.get(name, 0) >= file.stat().st_size:
@@ -32,7 +38,10 @@ def send(file: Path, place: Place, mark: str) -> None:
 
 
 def gather(file: Path, place: Place) -> None:
-    """Add the lists of all servers that have used ``place`` to ``file``. Raises Stop."""
+    """Download the deletion lists of all servers from the SFTP folder and merge them into ``file``.
+
+    Raises ``Stop`` if a download fails or a list is damaged.
+    """
     with TemporaryDirectory() as folder:
         lists = [Path(folder, name) for name in filter(NAME.fullmatch, place.sizes())]
         for one in lists:
@@ -41,15 +50,15 @@ def gather(file: Path, place: Place) -> None:
 
 
 def take(file: Path, lists: Sequence[Path]) -> None:
-    """Add all that can be read in ``lists`` to ``file``. Then raises Stop if one is damaged."""
+    """Merge the valid lines of the deletion ``lists`` into ``file``, then raise ``Stop`` if any list is damaged."""
     deletion_list.add(file, (line for one in lists for line in readable_in(one)))
     try:
         for one in lists:
             deletion_list.read(one)
     except ValueError as error:
-        raise Stop("删除清单已损坏：", "A list of deletions is damaged:", error) from None
+        raise Stop("删除清单已损坏：", "A deletion list is damaged:", error) from None
 
 
 def readable_in(file: Path) -> list[str]:
-    """The lines of a list without the damaged ones."""
+    """Return the valid lines of a deletion list, skipping damaged ones."""
     return list(filter(deletion_list.is_readable, deletion_list.lines_in(file)))

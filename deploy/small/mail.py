@@ -1,4 +1,7 @@
-"""E-mail to those who look after the server. It needs neither the suite nor PostgreSQL, because it says when these fail."""
+"""Sends e-mail to the server's operators.
+
+It works without the Gongyue services and PostgreSQL, because it has to report their failures.
+"""
 
 import asyncio
 import ssl
@@ -21,9 +24,10 @@ SECONDS = 30
 
 
 def operators(settings: Mapping[str, str], rows: Rows = ()) -> list[str]:
-    """The addresses of the operators. If there is none, those of all officers, but never that of the authority.
+    """Return the e-mail addresses of the officers who have the operator role.
 
-    ``rows``: what the suite knows of the officers.
+    If there are none, all officers' addresses are returned, except that of the supervising authority. ``rows`` are the
+    rows of the ``officers`` table.
     """
     officers = roles_by_address(officers_in(settings.get(OFFICERS, "")), rows)
     named = [address for address, roles in officers.items() if Role.OPERATOR in roles]
@@ -31,7 +35,7 @@ def operators(settings: Mapping[str, str], rows: Rows = ()) -> list[str]:
 
 
 def tell_operators(settings: Mapping[str, str], subject: str, text: str) -> None:
-    """Send an e-mail to each operator. Raises Stop if one of them fails."""
+    """Send an e-mail to each operator. If any delivery fails, raise ``Stop`` after trying all of them."""
     errors = []
     for address in operators(settings, known()):
         try:
@@ -43,7 +47,7 @@ def tell_operators(settings: Mapping[str, str], subject: str, text: str) -> None
 
 
 def send(settings: Mapping[str, str], to: str, subject: str, text: str) -> None:
-    """Send an e-mail with the mail account in ``settings``. Raises Stop."""
+    """Send an e-mail through the SMTP account in ``settings``. Raises ``Stop`` on failure."""
     url, sender = settings["GONGYUE_PUBLIC_URL"], parseaddr(settings["NOTIFICATIONS_MAIL_FROM"])[1]
     email = EmailMessage(policy=ANY_SERVER)
     email["From"], email["To"], email["Subject"] = sender, to, subject

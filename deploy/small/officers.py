@@ -1,4 +1,7 @@
-"""Who the officers are today. They come and go on a page, so the setting alone does not say it."""
+"""Looks up the current officers (staff members) and their roles.
+
+Officers are also added and removed in the portal, so the ``GONGYUE_OFFICERS`` setting alone is not enough.
+"""
 
 import json
 from collections.abc import Mapping, Sequence
@@ -17,7 +20,10 @@ Rows = Sequence[Mapping[str, Any]]
 
 
 def known() -> Rows:
-    """The rows of the officers. If PostgreSQL does not answer, those that it gave last, or none."""
+    """Return the rows of the ``officers`` table, and cache them in a file.
+
+    If PostgreSQL is unavailable, the cached rows are returned, or an empty list if there are none.
+    """
     try:
         text = run(
             *("psql", "-AtX", "--dbname", database_of("membership")),
@@ -26,9 +32,9 @@ def known() -> Rows:
             settings=_PATIENCE,
         )
         rows: Rows = json.loads(text)
-    except (Stop, OSError, KeyError, ValueError):  # KeyError: PostgreSQL has no account yet
+    except (Stop, OSError, KeyError, ValueError):  # KeyError: no postgres system user yet
         return _last_known()
-    with suppress(OSError):  # the disk can be full, which is what there is to tell
+    with suppress(OSError):  # a full disk must not prevent the warning about it
         draft = LAST_KNOWN.with_suffix(".draft")
         draft.write_text(text, encoding="utf-8")
         draft.replace(LAST_KNOWN)
@@ -36,7 +42,7 @@ def known() -> Rows:
 
 
 def roles_by_address(named: Named, rows: Rows) -> Named:
-    """Who has which roles, when the suite has read the setting ``named``."""
+    """Return each officer's roles by e-mail address, after applying the officers setting ``named`` to ``rows``."""
     officers = [
         Officer(
             subject=Subject.parse(row["subject"]),

@@ -1,6 +1,6 @@
-"""The place outside the server that keeps the backups: a folder on an SFTP server.
+"""Off-site backup storage: a folder on an SFTP server.
 
-``asyncssh`` is imported where it is used, because importing it starts a process that looks for a library.
+``asyncssh`` is imported lazily, because importing it starts a subprocess that searches for a library.
 """
 
 from __future__ import annotations
@@ -25,7 +25,10 @@ Result = TypeVar("Result")
 
 @dataclass(frozen=True, slots=True)
 class Place:
-    """A folder and the account for it. Only the server with ``host_key`` gets the password. All methods raise Stop."""
+    """A backup folder on an SFTP server, with the credentials to access it.
+
+    The password is sent only to a server that has ``host_key``. All operations raise ``Stop`` on failure.
+    """
 
     host: str
     port: str
@@ -36,17 +39,17 @@ class Place:
 
     @classmethod
     def of(cls, settings: Mapping[str, str]) -> Self | None:
-        """The place in the settings of the server, if there is one."""
+        """Return the SFTP folder configured in the ``SFTP_*`` settings, or None if there is none."""
         if not settings.get("SFTP_HOST"):
             return None
         return cls(*(settings[f"SFTP_{part.name.upper()}"] for part in fields(cls)))
 
     def settings(self) -> dict[str, str]:
-        """The settings from which ``of`` makes this place."""
+        """Return the ``SFTP_*`` settings that describe this folder. This is the inverse of ``of``."""
         return {f"SFTP_{name.upper()}": value for name, value in asdict(self).items()}
 
     def sizes(self) -> dict[str, int]:
-        """The names of the files, with their sizes."""
+        """Return the sizes of the files in the folder, by file name."""
 
         async def listing(sftp: asyncssh.SFTPClient) -> dict[str, int]:
             return {str(one.filename): one.attrs.size or 0 for one in await sftp.readdir(".")}
@@ -54,25 +57,25 @@ class Place:
         return self._doing(listing)
 
     def put(self, file: Path) -> None:
-        """Send a file. It gets its name when it is complete."""
+        """Upload a file under a temporary name, and rename it when it is complete."""
         import asyncssh
 
         async def sending(sftp: asyncssh.SFTPClient) -> None:
             draft = f"{file.name}.part"
             await sftp.put(file, draft, sparse=False)
             if await sftp.getsize(draft) != size:
-                raise asyncssh.SFTPFailure("the file has arrived with another size")
+                raise asyncssh.SFTPFailure("the uploaded file has the wrong size")
             await sftp.rename(draft, file.name)
 
         size = file.stat().st_size
         self._doing(sending)
 
     def get(self, name: str, file: Path) -> None:
-        """Fetch the file ``name``."""
+        """Download the remote file ``name`` to ``file``."""
         self._doing(lambda sftp: sftp.get(name, file, follow_symlinks=True, sparse=False))
 
     def delete(self, *names: str) -> None:
-        """Delete files."""
+        """Delete the named files from the SFTP folder."""
 
         async def deleting(sftp: asyncssh.SFTPClient) -> None:
             for name in names:
@@ -81,17 +84,23 @@ class Place:
         self._doing(deleting)
 
     def try_out(self) -> None:
-        """Send, list, fetch and delete a small file, as backups and restores do."""
+        """Test the SFTP account by uploading, listing, downloading and deleting a small file."""
         with TemporaryDirectory() as here:
             trial, copy = Path(here, f"trial-{secrets.token_hex(4)}"), Path(here, "copy")
             trial.write_text("Gongyue")
             self.put(trial)
             try:
                 if trial.name not in self.sizes():
-                    raise _failed(self.host, ValueError("it does not list the file that was sent"))
+                    raise _failed(
+                        self.host,
+                        ValueError("the uploaded test file is missing from the folder listing"),
+                    )
                 self.get(trial.name, copy)
                 if copy.read_bytes() != trial.read_bytes():
-                    raise _failed(self.host, ValueError("it has changed the file that was sent"))
+                    raise _failed(
+                        self.host,
+                        ValueError("the downloaded test file differs from the uploaded one"),
+                    )
             finally:
                 self.delete(trial.name)
 
@@ -111,10 +120,10 @@ class Place:
                     connect_timeout=SECONDS,
                     keepalive_interval=SECONDS,
                 ) as connection,
-                # Other files in the folder can have names in GBK.
+                # Other files in the folder may have GBK-encoded names.
                 connection.start_sftp_client(path_errors="surrogateescape") as sftp,
             ):
-                # Earlier releases made a folder named "~". If it exists, it has the backups.
+                # Earlier releases created a folder literally named "~". If it exists, it holds the backups.
                 folder = self.folder if await sftp.isdir(self.folder) else _in_home(self.folder)
                 if not await sftp.isdir(folder):
                     await sftp.makedirs(folder)
@@ -126,19 +135,20 @@ class Place:
         except asyncssh.HostKeyNotVerifiable:
             raise Stop(
                 f"{self.host} 的指纹已改变。若确实更换了该服务器，请运行：sudo gongyue-server change backups",
-                f"{self.host} has another fingerprint. If it was replaced, run: sudo gongyue-server change backups",
+                f"{self.host} has another fingerprint than before. If that server was replaced,"
+                " run: sudo gongyue-server change backups",
             ) from None
         except (asyncssh.Error, OSError) as error:
             raise _failed(self.host, error) from error
 
 
 def _in_home(folder: str) -> str:
-    """SFTP does not know ``~``, but starts in the home folder."""
+    """Strip a leading ``~`` from a path. SFTP does not expand it, but sessions start in the home folder."""
     return re.sub(r"^[~～](?:/+|$)", "", folder) or "."
 
 
 def key_of(host: str, port: int) -> tuple[str, str]:
-    """The public key of an SFTP server, and its fingerprint. Raises Stop."""
+    """Fetch an SFTP server's host key and return ``(public key, fingerprint)``. Raises ``Stop`` on failure."""
     import asyncssh
 
     async def asking() -> asyncssh.SSHKey | None:
@@ -150,7 +160,7 @@ def key_of(host: str, port: int) -> tuple[str, str]:
     except (asyncssh.Error, OSError, UnicodeError) as error:
         raise _failed(host, error) from error
     if key is None:
-        raise _failed(host, ValueError("it has no key"))
+        raise _failed(host, ValueError("the server did not present a host key"))
     return key.export_public_key().decode().strip(), key.get_fingerprint()
 
 

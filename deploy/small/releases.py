@@ -1,7 +1,7 @@
-"""Starts a release, upgrades to the newest one, and goes back.
+"""Starts, upgrades and rolls back releases on the small server.
 
-Each release has a folder in ``HOME``, named after its commit, which the script ``build`` makes. The release that runs conducts an upgrade,
-so it can return even if nothing of the new one works.
+The ``build`` script installs each release in a folder of ``HOME`` that is named after its commit. An upgrade is driven
+by the running release, so it can roll back even if the new release does not work at all.
 """
 
 import re
@@ -20,26 +20,29 @@ from deploy.small.system import INSIDE, RELEASE, Stop, as_administrator, attempt
 HOME = Path("/opt/gongyue")
 SOURCE, CURRENT, BEFORE = HOME / "source", HOME / "current", HOME / "before"
 LEFT = HOME / "left"
-"""Links to the release that failed, or that the office went back from. The night does not install it again.
+"""Symlink to the release that failed to start or was rolled back. Automatic upgrades skip that release.
 
-Its folder stays, because only it can restore the databases that it has migrated.
+Its folder is retained, because only that release can restore backups of the databases that it has migrated.
 """
 
 FAULT = HOME / "fault"
-"""Why the last nightly upgrade failed."""
+"""File with the error message of the last nightly upgrade, if it failed."""
 
 COMMAND = Path("/usr/local/bin/gongyue-server")
 UNITS, CADDYFILE = Path("/etc/systemd/system"), Path("/etc/caddy/Caddyfile")
 TIMERS = ("gongyue-night.timer", "gongyue-morning.timer")
 READY_SECONDS = 60
 FETCH_SECONDS = 600
-"""An upgrade holds the lock that backups need, so a silent remote must not keep it for ever."""
+"""Timeout for ``git fetch``. An upgrade holds the lock that backups need, so it must not hang on the remote."""
 
 HERE = Path(__file__).parent
 
 
 def start() -> None:
-    """Migrate the databases, and let this release serve with the present settings. Raises Stop unless it is ready in a minute."""
+    """Migrate the databases, install the systemd and Caddy configuration, and restart Gongyue on this release.
+
+    Raises ``Stop`` if it is not ready within a minute.
+    """
     present = settings.completed(settings.read())
     settings.write(present)
     run("systemctl", "start", "postgresql")
@@ -70,14 +73,19 @@ def _wait_until_ready() -> None:
                 if all(http.get(path).is_success for path in ("/readyz", "/zh/members")):
                     return
             if run("systemctl", "show", "--value", "--property=NRestarts", "gongyue") != "0":
-                break  # it has ended, and the office need not wait a minute for that
+                break  # the process has exited, so do not wait for the timeout
             time.sleep(1)
     log = attempt("journalctl", "--unit=gongyue", "--lines=15", "--output=cat").stdout
-    raise Stop("系统未能启动。日志的最后几行：", "Gongyue has not started. Its log ends with:", log)
+    raise Stop(
+        "系统未能启动。日志的最后几行：", "Gongyue failed to start. The last lines of its log:", log
+    )
 
 
 def newer() -> str | None:
-    """The commit of the newest release, if it is later than this one. A release is a commit that changes the version number."""
+    """Fetch the repository and return the commit of the newest release, or None if this release is the newest.
+
+    A release is a commit that changes the version number.
+    """
     run("git", "-C", SOURCE, "fetch", "--quiet", seconds=FETCH_SECONDS)
     later = f"{RELEASE.name}..@{{upstream}}"
     found = _git(
@@ -94,17 +102,20 @@ def newer() -> str | None:
 
 
 def was_left(commit: str) -> bool:
-    """Whether this release has failed here, or the office went back from it."""
+    """Check whether the release at ``commit`` failed to start on this server or was rolled back."""
     return LEFT.resolve().name == commit
 
 
 def upgrade(commit: str) -> None:
-    """Install the release of ``commit``, after a backup. Raises Stop, and then this release runs on."""
+    """Build the release at ``commit``, create a backup, and switch to the new release.
+
+    Raises ``Stop`` on failure, in which case the current release keeps running.
+    """
     new = HOME / commit
     run("sh", "-c", _git("show", f"{commit}:deploy/small/build"), "build", commit)
     backups.make()
     earlier = BEFORE.resolve() if BEFORE.exists() else RELEASE
-    # Both links come first, so that there is a way back after a power cut.
+    # Update both links first, so that a rollback is possible after a power failure.
     _link(LEFT, new)
     _link(BEFORE, RELEASE)
     try:
@@ -118,18 +129,20 @@ def upgrade(commit: str) -> None:
 
 
 def back() -> Path:
-    """Return to the release before, with the data of today. Returns its folder. Raises Stop."""
+    """Roll back to the previous release without changing the data, and return its folder. Raises ``Stop`` on
+    failure.
+    """
     before = BEFORE.resolve()
     if not before.exists() or before == RELEASE:
         raise Stop("本服务器上没有更早的版本。", "This server has no earlier release.")
-    if not LEFT.exists():  # else that one is later
+    if not LEFT.exists():  # an existing link points to a later release
         _link(LEFT, RELEASE)
     _change_to(before)
     return before
 
 
 def name_of(release: Path) -> str:
-    """The version number of the release in a folder, and the beginning of its commit."""
+    """Return the display name of the release in a folder: its version number and short commit hash."""
     (number,) = re.findall(r'^VERSION = "(.*)"', (release / "shared/__init__.py").read_text(), re.M)
     return f"{number} ({release.name[:7]})"
 

@@ -1,4 +1,4 @@
-"""Replaces the data on this server by those of a backup. If that fails, all stays as it was."""
+"""Replaces the data on the small server with a backup. A failed restore leaves the current data unchanged."""
 
 import json
 import shutil
@@ -38,11 +38,12 @@ DATABASES = [settings.database_of(service) for service in settings.SERVICES]
 
 
 def restore(file: Path | None, env: Path | None, sign_in: Path | None, *, other_keys: bool) -> None:
-    """Restore ``file``, or a backup that the person chooses. Raises Stop.
+    """Restore ``file``, or a backup that the user picks from a list if it is None. Raises ``Stop`` on failure.
 
-    ``env`` and ``sign_in``: the files of a deployment in containers. ``other_keys``: as for ``gongyue restore``.
+    ``env`` and ``sign_in`` are the ``.env`` and ``sign-in.tar`` files of a container deployment. ``other_keys`` allows
+    keys that differ from the backup's, as in ``gongyue restore``.
     """
-    # PostgreSQL's account must read the file, and /tmp can be in the memory.
+    # The postgres user must be able to read the file, and /tmp may be a RAM disk.
     with TemporaryDirectory(dir="/var/tmp") as name:
         folder = Path(name)
         chosen = _fetch(file, folder / "fetched")
@@ -54,7 +55,7 @@ def restore(file: Path | None, env: Path | None, sign_in: Path | None, *, other_
             shutil.chown(path, ADMINISTRATOR)
         if not ask(
             "本服务器现有的数据将被该备份取代。是否继续？",
-            "This backup replaces the data that this server has. Go on?",
+            "This backup will replace the current data on this server. Go on?",
             answers.is_yes,
         ):
             raise Stop("未作任何更改。", "Nothing was changed.")
@@ -68,18 +69,18 @@ def restore(file: Path | None, env: Path | None, sign_in: Path | None, *, other_
 def _replace_data(
     data: Path, saved: Mapping[str, str], keys: Mapping[Path, bytes], options: list[str]
 ) -> None:
-    """Fill new databases while the suite runs on, and then give them the names of the present ones, in one transaction."""
+    """Restore into new databases while Gongyue keeps running, then swap them in by renaming them in one transaction."""
     here = settings.read()
     is_new = bool(saved) and not settings.is_same_installation(here, saved)
     wanted = settings.taken_over(here, saved) if is_new else here
     urls = {name: f"{url}_new" for name, url in here.items() if name.endswith("_DATABASE_URL")}
-    _drop("_new", "_old")  # of a restoration that was killed
+    _drop("_new", "_old")  # leftovers of a killed restore
     try:
         gongyue = partial(as_administrator, settings=wanted | urls, release=_reader(data))
         _list_beside(data)
         text = gongyue("restore", data, *options)
         _save_what_is_here()
-        gongyue("repeat-deletions", _list_beside(data))  # those since the last backup
+        gongyue("repeat-deletions", _list_beside(data))  # deletions since the last backup
         run("systemctl", "stop", "gongyue")
         try:
             present = _sql("SELECT datname FROM pg_database").split()
@@ -88,17 +89,20 @@ def _replace_data(
             _sql(";".join(f"ALTER DATABASE {old} RENAME TO {new}" for old, new in names))
             if is_new:
                 _write_keys(keys)
-                settings.write(wanted)  # last, so that a repetition takes the keys again
+                settings.write(wanted)  # last, so that a retry installs the keys again
         except BaseException:
             run("systemctl", "start", "gongyue")
             raise
     finally:
         _drop("_new", "_old")
-    show(text)  # who is an officer again
+    show(text)  # lists the officers that the backup has reinstated
 
 
 def _gather_deletions(file: Path | None) -> None:
-    """Add the lists beside ``file`` and in the place for backups to that of this server."""
+    """Merge the deletion lists next to ``file`` and in the SFTP folder into this server's deletion list.
+
+    If a list is damaged or cannot be downloaded, the user is asked whether to continue.
+    """
     BACKUPS.mkdir(mode=0o700, exist_ok=True)
     here = [backups.DELETIONS, *(file.parent.glob("deletions*.jsonl") if file else ())]
     steps = [partial(deletions.take, backups.DELETIONS, here)]
@@ -111,14 +115,14 @@ def _gather_deletions(file: Path | None) -> None:
             show(str(error))
             if not ask(
                 "删除清单不完整，已删除的个人信息可能重新出现。仍然继续？",
-                "The list of deletions is incomplete, so deleted personal data can come back. Go on?",
+                "The deletion list is incomplete, so deleted personal data may reappear. Go on?",
                 answers.is_yes,
             ):
                 raise
 
 
 def _list_beside(data: Path) -> Path:
-    """A copy of this server's list of deletions, where PostgreSQL's account can read it."""
+    """Copy this server's deletion list next to ``data``, where the postgres user can read it, and return the copy."""
     copy = data.with_name(LIST)
     copy.unlink(missing_ok=True)
     with copy.open("x", encoding="utf-8") as opened:
@@ -127,7 +131,10 @@ def _list_beside(data: Path) -> Path:
 
 
 def _reader(data: Path) -> Path:
-    """The release that can restore a backup. After a way back, the databases are still those of the later one."""
+    """Return the folder of the release that can restore the backup ``data``.
+
+    After a rollback, the databases still have the schema of the later release, so their backups need that release.
+    """
     with BackupFile(data) as archive:
         revisions = json.loads(archive.read(REVISIONS))
     is_known = all(
@@ -138,7 +145,7 @@ def _reader(data: Path) -> Path:
 
 
 def _fetch(file: Path | None, copy: Path) -> str:
-    """Copy ``file``, or the backup that the person chooses. Returns its name."""
+    """Copy ``file``, or a backup that the user picks from a list, to ``copy``. Returns the backup's file name."""
     if file is not None:
         shutil.copyfile(file, copy)
         return file.name
@@ -148,16 +155,17 @@ def _fetch(file: Path | None, copy: Path) -> str:
         sizes = {name: size for name, size in sizes.items() if name.endswith(".age")}
     except Stop as error:
         show(str(error))
-    for own in BACKUPS.glob("*.zip"):  # these need no password
+    for own in BACKUPS.glob("*.zip"):  # prefer local copies, which need no password
         sizes.pop(f"{own.name}.age", None)
         sizes[own.name] = own.stat().st_size
     name = _chosen({name: sizes[name] for name in sorted(sizes) if backups.NAME.fullmatch(name)})
     if place and name.endswith(".age"):
         place.get(name, copy)
-        if not _is_encrypted(copy):  # anyone with write access could choose the officers
+        if not _is_encrypted(copy):  # a forged backup could appoint any officers
             raise Stop(
                 f"{name} 没有加密：文件已损坏，或者被人替换。请选择另一份备份，并更改 SFTP 账号的密码。",
-                f"{name} is not encrypted, so it is damaged or was replaced. Choose another backup, and change the SFTP password.",
+                f"{name} is not encrypted, so it is damaged or has been replaced. Choose another backup and change"
+                " the SFTP password.",
             )
         return name
     return _fetch(BACKUPS / name, copy)
@@ -177,7 +185,9 @@ def _chosen(sizes: Mapping[str, int]) -> str:
             raise Stop("请输入左侧的编号。", "Type one of the numbers on the left.")
         return names[answers.plain(typed)]
 
-    return ask("恢复哪一份？请输入编号。", "Which one? Type its number.", read)
+    return ask(
+        "恢复哪一份？请输入编号。", "Which one do you want to restore? Type its number.", read
+    )
 
 
 def _is_encrypted(file: Path) -> bool:
@@ -191,28 +201,32 @@ def _decrypted(file: Path, plain: Path) -> Path:
 
     def opened_with(typed: str) -> Path:
         secret = answers.secret_of(typed)
-        if attempt("age-keygen", "-y", given=secret).returncode:  # a password has a checksum
-            raise Stop("密码中有一处输错。", "The password has a typing mistake.")
+        if attempt("age-keygen", "-y", given=secret).returncode:  # age keys have a checksum
+            raise Stop("密码中有一处输错。", "The password contains a typing mistake.")
         text = attempt("age", "--decrypt", "--identity", "-", "--output", plain, file, given=secret)
         if "no identity matched" in text.stderr:
             raise Stop(
                 "这是其他备份的密码。请使用制作该备份时的那张纸。如果正是这张，则文件已损坏。",
-                "This is the password of other backups. Use the sheet from the time of this one. If you did, the file is damaged.",
+                "This is the password of other backups. Use the password that was valid when this backup was made."
+                " If you did, the file is damaged.",
             )
         if text.returncode:
             raise OSError(f"文件已损坏。 The file is damaged.\n{text.stderr}")
         return plain
 
     return ask(
-        "请输入纸上的备份密码。", "Type the password of the backup from your sheet.", opened_with
+        "请输入纸上的备份密码。", "Type the backup password from your sheet of paper.", opened_with
     )
 
 
 def _entries(data: Path) -> tuple[dict[str, str], bytes]:
-    """The settings and the keys of sign-in in a backup. One of ``gongyue backup`` has neither."""
+    """Return the settings and the contents of ``sign-in.tar`` that are stored in a backup.
+
+    Both are empty for a backup created by ``gongyue backup``.
+    """
     try:
         with BackupFile(data) as archive:
-            archive.read(REVISIONS)  # fails if it has a password
+            archive.read(REVISIONS)  # fails if the zip file is password-protected
             if backups.SETTINGS not in archive.namelist():
                 return {}, b""
             saved = settings.parsed(
@@ -222,28 +236,28 @@ def _entries(data: Path) -> tuple[dict[str, str], bytes]:
     except (BadZipFile, KeyError):
         raise Stop(
             "文件不完整，或不是备份，或含有多份备份。",
-            "The file is incomplete, or no backup, or has several.",
+            "The file is incomplete, is not a backup, or contains more than one backup.",
         ) from None
     except RuntimeError:  # also NotImplementedError
         raise Stop(
             "文件设有密码，或压缩方式特殊。请解压后重新压缩为普通的 zip 文件。",
-            "The file has a password, or an unusual compression. Unpack it, and pack it as a plain zip file.",
+            "The file is password-protected or uses unsupported compression. Extract it and repack it as a plain zip file.",
         ) from None
 
 
 def _save_what_is_here() -> None:
     try:
         file = backups.make()
-    except (Stop, OSError) as error:  # damaged data are a reason to restore
+    except (Stop, OSError) as error:  # the data may be too damaged to back up
         show(str(error))
         if not ask(
             "现有数据未能备份。仍然继续？",
-            "The present data were not saved. Go on?",
+            "The current data could not be backed up. Go on?",
             answers.is_yes,
         ):
             raise
     else:
-        say(f"现有数据已存入 {file}", f"The present data are saved in {file}")
+        say(f"现有数据已存入 {file}", f"The current data has been backed up to {file}")
 
 
 def _drop(*endings: str) -> None:
@@ -256,7 +270,7 @@ def _sql(statements: str) -> str:
 
 
 def _files_in(keys: bytes) -> dict[Path, bytes]:
-    """The files of ``sign-in.tar``, by their places here."""
+    """Return the contents of the key files in a ``sign-in.tar`` archive, by destination path on this server."""
     if not keys:
         return {}
     files = {}

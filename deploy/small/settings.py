@@ -1,4 +1,4 @@
-"""The two files with settings. They have the form of the file ``.env`` of Docker Compose."""
+"""Reads and writes the small server's two settings files, which use Docker Compose's ``.env`` format."""
 
 import re
 import secrets
@@ -14,10 +14,10 @@ from dotenv.parser import parse_stream
 from deploy.small.system import Stop, replace
 
 SUITE = Path("/etc/gongyue/env")
-"""The environment of ``gongyue serve``."""
+"""Path of the environment file for ``gongyue serve``."""
 
 SERVER = Path("/etc/gongyue/server")
-"""Backups and upgrades. The process that serves does not get these, so it cannot delete a backup."""
+"""Path of the backup and upgrade settings. The serving process does not get them, so it cannot delete backups."""
 
 SERVICES = ("membership", "cases", "amendments", "notifications")
 GENERATED_KEYS = ("CASES_RECEIPT_KEY", "NOTIFICATIONS_WEBHOOK_KEYS", "NOTIFICATIONS_LOG_KEYS")
@@ -34,7 +34,10 @@ _JUST_TRIED = ("GONGYUE_PUBLIC_URL", "NOTIFICATIONS_SMTP_URL", "NOTIFICATIONS_MA
 
 
 def decoded(content: bytes, name: object) -> str:
-    """The text of the file ``name``, also as Notepad saves it. Raises Stop."""
+    """Decode a settings file, accepting the encodings and line endings that Notepad writes.
+
+    Raises ``Stop``, mentioning the file's ``name``, if the encoding cannot be determined.
+    """
     with suppress(UnicodeDecodeError):
         if "\0" not in (text := _as_saved(content)):
             return text.replace("\r\n", "\n")
@@ -50,18 +53,26 @@ def _as_saved(content: bytes) -> str:
     try:
         return content.decode("utf-8-sig")
     except UnicodeDecodeError:
-        content.decode("gb2312")  # other encodings would pass as GBK too, with rare characters
+        content.decode(
+            "gb2312"
+        )  # stricter check: other encodings often decode as rare GBK characters
         return content.decode("gbk")
 
 
 def is_plain(file: Path) -> bool:
-    """Whether a file is in UTF-8 without Notepad's additions, so that systemd reads what ``read`` does. Raises Stop."""
+    """Check whether a file is UTF-8 without a BOM or CRLF line endings, so that systemd and ``read`` agree on it.
+
+    Raises ``Stop`` if the file cannot be decoded.
+    """
     content = file.read_bytes()
     return decoded(content, file).encode() == content
 
 
 def ambiguous_lines(file: Path) -> list[int]:
-    """The numbers of the lines that systemd reads differently from ``read``, such as ``A=false # off``. Raises Stop."""
+    """Return the numbers of the lines that systemd parses differently from ``read``, such as ``A=false # off``.
+
+    Raises ``Stop`` if the file cannot be decoded.
+    """
     numbers = []
     for entry in parse_stream(StringIO(decoded(file.read_bytes(), file))):
         text = entry.original.string
@@ -72,7 +83,10 @@ def ambiguous_lines(file: Path) -> list[int]:
 
 
 def _as_systemd_reads(entry: str) -> tuple[str, str] | None:
-    """The name and the value, as systemd.exec(5) describes them for ``EnvironmentFile``. None for a line that it ignores."""
+    """Parse an entry by systemd's ``EnvironmentFile`` rules (systemd.exec(5)) into ``(name, value)``.
+
+    Returns None for a line that systemd ignores.
+    """
     found = re.fullmatch(r"\s*([A-Za-z_]\w*)[ \t]*=[ \t]*(.*?)\s*", entry, re.DOTALL | re.ASCII)
     if found is None:
         return None
@@ -85,13 +99,13 @@ def _as_systemd_reads(entry: str) -> tuple[str, str] | None:
 
 
 def parsed(text: str) -> dict[str, str]:
-    """The settings in the text of a file."""
+    """Parse the text of a ``.env`` file into a dict, without variable interpolation."""
     values = dotenv_values(stream=StringIO(text), interpolate=False)
     return {name: value or "" for name, value in values.items()}
 
 
 def text_of(settings: Mapping[str, str]) -> str:
-    """The text of a file, which systemd, Compose and ``parsed`` read alike."""
+    """Serialize settings as ``.env`` text that systemd, Docker Compose and ``parse_env`` all read the same way."""
 
     def quoted(value: str) -> str:
         if "'" not in value and "\\" not in value:
@@ -102,13 +116,13 @@ def text_of(settings: Mapping[str, str]) -> str:
 
 
 def read(file: Path = SUITE) -> dict[str, str]:
-    """The settings in a file. A missing file has none. Raises Stop."""
+    """Return the settings in ``file``, or an empty dict if it is missing. Raises ``Stop`` if it cannot be decoded."""
     return parsed(decoded(file.read_bytes(), file)) if file.exists() else {}
 
 
 def write(settings: Mapping[str, str], file: Path = SUITE) -> None:
-    """Replace a file. Only root can read it."""
-    if settings == read(file):  # keeps the comments in it
+    """Atomically replace ``file`` with ``settings``, making it readable only by root."""
+    if settings == read(file):  # unchanged, so preserve the file's comments
         if file.exists() and not is_plain(file):
             replace(file, decoded(file.read_bytes(), file), 0o600)
         return
@@ -117,7 +131,9 @@ def write(settings: Mapping[str, str], file: Path = SUITE) -> None:
 
 
 def completed(settings: Mapping[str, str]) -> dict[str, str]:
-    """``settings`` with all that nobody is asked for: production, the databases, and new keys."""
+    """Return ``settings`` with defaults for what the installer does not ask: production mode, databases and new
+    keys.
+    """
     ours = {"GONGYUE_ENVIRONMENT": "production", "GONGYUE_BROKER_URL": ""}
     ours |= {name: secrets.token_hex(32) for name in GENERATED_KEYS}
     for service in SERVICES:
@@ -128,18 +144,22 @@ def completed(settings: Mapping[str, str]) -> dict[str, str]:
 
 
 def closed_if_new(settings: Mapping[str, str]) -> dict[str, str]:
-    """``settings`` with sign-in closed to other sites, if the installation has no keys yet. An older one may rely on the fallback."""
+    """Return ``settings`` with sign-in from other origins disabled by default, if the installation is new.
+
+    An installation is new if it has no generated keys yet. An existing one may rely on the fallback, by which all
+    allowed origins can sign users in.
+    """
     is_new = settings.keys().isdisjoint(GENERATED_KEYS)
     return {SIGN_IN_ORIGINS: "none", **settings} if is_new else dict(settings)
 
 
 def database_of(service: str) -> str:
-    """The name of the database of a service, and of its user."""
+    """Return the name of a service's database, which is also the name of its PostgreSQL user."""
     return f"gongyue_{service}"
 
 
 def portable(settings: Mapping[str, str]) -> dict[str, str]:
-    """The settings that belong to the association, and move with its data."""
+    """Return the settings that move with the association's data, leaving out machine-specific and empty ones."""
     return {
         name: value
         for name, value in settings.items()
@@ -148,15 +168,19 @@ def portable(settings: Mapping[str, str]) -> dict[str, str]:
 
 
 def is_same_installation(here: Mapping[str, str], saved: Mapping[str, str]) -> bool:
-    """Whether a backup with the settings ``saved`` was made here. Keys may have been added since."""
+    """Check whether a backup with the settings ``saved`` was made by this installation, by comparing receipt keys.
+
+    Keys may have been added since the backup.
+    """
     name = "CASES_RECEIPT_KEY"
     return saved.get(name, "").partition(",")[0] in here[name].split(",")
 
 
 def taken_over(here: Mapping[str, str], saved: Mapping[str, str]) -> dict[str, str]:
-    """The settings of a new server that goes on with the data of another one.
+    """Merge a backup's settings (``saved``) into those of a new server (``here``) that takes over its data.
 
-    Address and mail account stay, because the installer has just tried them. The officers whom it was told are added.
+    The new server's public URL and SMTP account take precedence, because the installer has just verified them. The
+    officers from both sets of settings are combined.
     """
     taken = {name: value for name, value in portable(saved).items() if name not in _JUST_TRIED}
     roles: dict[str, list[str]] = {}
@@ -166,8 +190,6 @@ def taken_over(here: Mapping[str, str], saved: Mapping[str, str]) -> dict[str, s
         address, *named = entry.lower().split()
         roles[address] = list(dict.fromkeys([*roles.get(address, ()), *named]))
     officers = ", ".join(" ".join([address, *named]) for address, named in roles.items())
-    if (
-        "GONGYUE_ALLOWED_ORIGINS" in taken
-    ):  # these may sign people in because the setting was not set there
+    if "GONGYUE_ALLOWED_ORIGINS" in taken:  # these origins may rely on the sign-in fallback
         here = {name: value for name, value in here.items() if name != SIGN_IN_ORIGINS}
     return {**here, **taken, OFFICERS: officers}

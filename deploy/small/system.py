@@ -1,4 +1,4 @@
-"""Where things are on the server, and how programs run there."""
+"""Paths and system accounts of the small server, and helpers for running programs and printing messages."""
 
 import fcntl
 import os
@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 RELEASE = Path(__file__).resolve().parents[2]
-"""The folder of the release that runs this code. Its name is the commit."""
+"""The folder of the running release, which is named after its commit."""
 
 KEYS = Path("/var/lib/gongyue/keys")
 BACKUPS = Path("/var/backups/gongyue")
@@ -17,26 +17,26 @@ LOCK = Path("/run/gongyue-server.lock")
 INSIDE = "http://127.0.0.1:8000"
 
 SERVICE, ADMINISTRATOR = "gongyue", "postgres"
-"""The accounts that serve, and that own the databases."""
+"""The system users that run Gongyue and that administer PostgreSQL, respectively."""
 
 ADMINISTRATOR_URL = "postgresql://postgres@/postgres?host=/var/run/postgresql"
 PLAIN = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/nonexistent", "LANG": "C.UTF-8"}
 
 
 class Stop(Exception):
-    """Something cannot be done. The message says why, in Chinese and English. ``detail``: what another program said."""
+    """An error shown to the operator in Chinese and English. ``detail`` is extra text, such as a program's output."""
 
     def __init__(self, zh: str, en: str, detail: object = "") -> None:
         super().__init__(f"{zh}\n{en}\n{detail}".strip())
 
 
 def say(zh: str, en: str) -> None:
-    """Print a sentence in both languages."""
+    """Print a message in Chinese and English."""
     show(f"{zh}\n{en}")
 
 
 def show(text: str) -> None:
-    """Print a line at once, also into a log."""
+    """Print a line and flush it, so that it appears immediately even when the output goes to a log."""
     sys.stdout.write(f"{text}\n")
     sys.stdout.flush()
 
@@ -48,10 +48,11 @@ def run(
     given: str = "",
     seconds: float | None = None,
 ) -> str:
-    """Run a program and return what it prints. Raises Stop.
+    """Run a program and return its standard output. Raises ``Stop`` if it fails or exceeds ``seconds``.
 
-    With ``settings``, it has no other environment. ``given``: its input, for what must not stand in the list of processes.
-    ``seconds``: its time limit.
+    ``account`` is the system user to run it as. If ``settings`` is passed, the program gets those variables and a
+    minimal environment instead of inheriting this one. ``given`` is its standard input, for secrets that must not
+    appear in the process list.
     """
     name = Path(command[0]).name
     try:
@@ -61,7 +62,7 @@ def run(
             f"{name} 在 {seconds} 秒内未能完成。", f"{name} has not finished in {seconds} seconds."
         ) from None
     if done.returncode:
-        raise Stop(f"{name} 未能完成：", f"{name} has failed:", done.stdout + done.stderr)
+        raise Stop(f"{name} 未能完成：", f"{name} failed:", done.stdout + done.stderr)
     return done.stdout.strip()
 
 
@@ -72,7 +73,7 @@ def attempt(
     given: str = "",
     seconds: float | None = None,
 ) -> subprocess.CompletedProcess[str]:
-    """Like ``run``, for a program that may fail."""
+    """Run a program like ``run``, but return the completed process instead of raising on a non-zero exit status."""
     return subprocess.run(  # noqa: S603 - programs that we name, without a shell
         command,
         cwd="/",
@@ -92,13 +93,13 @@ def attempt(
 def as_administrator(
     *arguments: str | Path, settings: Mapping[str, str], release: Path = RELEASE
 ) -> str:
-    """Run ``gongyue`` with all rights in PostgreSQL. The process that serves never has them."""
+    """Run a ``gongyue`` command as the PostgreSQL superuser. The serving process never has these privileges."""
     rights = {**settings, "GONGYUE_DATABASE_ADMINISTRATOR_URL": ADMINISTRATOR_URL}
     return run(release / "gongyue", *arguments, account=ADMINISTRATOR, settings=rights)
 
 
 def replace(file: Path, text: str, mode: int = 0o644) -> None:
-    """Write a file so that a power cut or a full disk leaves the old or the new one."""
+    """Write a file atomically, so that a power failure or a full disk leaves either the old or the new content."""
     draft = file.with_name(f".{file.name}.new")
     draft.touch(mode)
     with draft.open("w", encoding="utf-8") as opened:
@@ -110,11 +111,14 @@ def replace(file: Path, text: str, mode: int = 0o644) -> None:
 
 @contextmanager
 def alone() -> Iterator[None]:
-    """Wait until no other command changes the server."""
+    """Hold the server-wide lock, first waiting for any other command that is changing the server."""
     with LOCK.open("w") as lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
-            say("另一项备份或升级正在进行，请稍候。", "Waiting for another backup or upgrade.")
+            say(
+                "另一项备份或升级正在进行，请稍候。",
+                "Waiting for another backup or upgrade to finish.",
+            )
             fcntl.flock(lock, fcntl.LOCK_EX)
         yield
