@@ -1,4 +1,6 @@
-"""``/v1/applications``: applications to accede, their documents, and corrections of refusals (Art. 28)."""
+"""Routes under ``/v1/applications``: membership applications, their documents, and corrections of refusals
+(Art. 28).
+"""
 
 from datetime import datetime
 from typing import Annotated, Any, Literal
@@ -84,7 +86,7 @@ from shared.kernel.versions import Outdated
 
 
 class ApplicationsContext(MembershipContext):
-    """Shows applications."""
+    """Request context that builds the response models for membership applications."""
 
     def application(
         self,
@@ -94,7 +96,11 @@ class ApplicationsContext(MembershipContext):
         *,
         created: bool = False,
     ) -> ApplicationOut:
-        """An application. ``row``: None if it was saved by this request. ``former``: the unit that returns."""
+        """Build the response for a single application and set its ``ETag``.
+
+        ``row`` is the application's database row, or None if this request has just saved it. ``former`` is the member
+        record of a returning unit.
+        """
         now = row.now if row else self.tx.now
         updated_at = row.updated_at if row else now
         shown = self._application(application, now, updated_at, former, row)
@@ -102,7 +108,7 @@ class ApplicationsContext(MembershipContext):
         return self.created(shown) if created else shown
 
     def listed_application(self, row: Row[Any]) -> ApplicationOut:
-        """An application in a list."""
+        """Build the list item for an application's database row."""
         return self._application(from_row(Application, row), row.now, row.updated_at, row=row)
 
     def _application(
@@ -152,7 +158,7 @@ router = APIRouter(prefix="/v1/applications", tags=["accession"], route_class=Se
 ApplicationId = Annotated[str, id_path("app")]
 
 
-@router.post("", dependencies=[Depends(SIGNED_IN)], status_code=201, summary="Apply to accede")
+@router.post("", dependencies=[Depends(SIGNED_IN)], status_code=201, summary="Apply for membership")
 @declares(
     AlreadyMember,
     IdentifierNotValid,
@@ -166,7 +172,10 @@ ApplicationId = Annotated[str, id_path("app")]
 async def submit_application(
     body: SubmitApplication, ctx: CurrentApplicationsContext
 ) -> ApplicationOut:
-    """Any signed-in person can apply for a unit. If several do, the approval of one application closes the others."""
+    """Submits a membership application for an organization. Any signed-in user can apply.
+
+    If there are several applications for the same organization, approving one closes the others.
+    """
     application = await applications.submit_application(
         ctx.tx,
         ctx.own_subject,
@@ -188,10 +197,14 @@ async def list_applications(
     status: Annotated[ApplicationStatus | None, Query()] = None,
     q: Annotated[
         Copied | None,
-        Query(description="Words in the names, or the start or four characters of the identifier."),
+        Query(
+            description="Search for words in the organization's names, or for the start or at least four characters of its identifier."
+        ),
     ] = None,
 ) -> Page[ApplicationOut]:
-    """Newest first. The registrar sees all applications, others only those to which they are a party."""
+    """Lists membership applications, newest first. Registrars see all applications; other callers see only those to
+    which they are a party.
+    """
     is_party = not ctx.actor.has(Role.REGISTRAR)
     return await pager.page(
         ctx.db,
@@ -203,12 +216,12 @@ async def list_applications(
     )
 
 
-@router.get("/{application_id}", dependencies=[Depends(SIGNED_IN)], summary="An application")
+@router.get("/{application_id}", dependencies=[Depends(SIGNED_IN)], summary="Get an application")
 @declares(NotFound)
 async def read_application(
     application_id: ApplicationId, ctx: CurrentApplicationsContext
 ) -> ApplicationOut:
-    """Only the parties and the registrar can read an application. Others get a 404."""
+    """Returns a membership application. Only its parties and registrars can read it; other callers get a 404."""
     row = await store.read_application(ctx.db, application_id, ctx.actor)
     former = None
     if row.member_id is not None and ctx.actor.has(Role.REGISTRAR):
@@ -219,7 +232,7 @@ async def read_application(
 @router.post(
     "/{application_id}/returning",
     dependencies=[Depends(REGISTRAR)],
-    summary="Return an application",
+    summary="Return an incomplete application to the applicant",
 )
 @declares(HandlerDecidedCancellation, HandlerIsParty, MissingItemsUnnamed, NotAllowedNow, etag=True)
 async def return_application(
@@ -228,7 +241,7 @@ async def return_application(
     expected: RequiredIfMatch,
     ctx: CurrentApplicationsContext,
 ) -> ApplicationOut:
-    """The registrar lists what is missing. The applicant can then resubmit the application."""
+    """Sends the application back with a list of missing items. The applicant can then resubmit it."""
     missing = body.missing
     return ctx.application(
         await applications.return_application(ctx.tx, application_id, ctx.actor, missing, expected)
@@ -255,7 +268,9 @@ async def resubmit_application(
     expected: IfMatch,
     ctx: CurrentApplicationsContext,
 ) -> ApplicationOut:
-    """The applicant adds what was missing. The legal entity stays the same."""
+    """Submits a returned application again, with the missing details added. The organization's identifier cannot be
+    changed.
+    """
     application = await applications.resubmit_application(
         ctx.tx,
         application_id,
@@ -272,7 +287,7 @@ async def resubmit_application(
 @router.post(
     "/{application_id}/succession",
     dependencies=[Depends(SIGNED_IN)],
-    summary="Name another legal representative",
+    summary="Replace the legal representative in an application",
 )
 @declares(
     HandledByRepresentative,
@@ -289,7 +304,9 @@ async def name_successor(
     expected: IfMatch,
     ctx: CurrentApplicationsContext,
 ) -> ApplicationOut:
-    """The former one can neither sign nor get the mandate of the unit. An approved application is reviewed again."""
+    """Names a new legal representative. The previous one can then neither sign the instrument of accession nor receive
+    the unit's mandate. An approved application is reviewed again.
+    """
     name, subject = body.legal_representative, body.subject.within(ctx.issuer)
     return ctx.application(
         await applications.name_successor(
@@ -301,7 +318,7 @@ async def name_successor(
 @router.post(
     "/{application_id}/mandate",
     dependencies=[Depends(SIGNED_IN)],
-    summary="File an entrusted representative's mandate",
+    summary="Authorize a person to sign for an applicant",
 )
 @declares(
     HandledByRepresentative,
@@ -317,7 +334,9 @@ async def file_mandate(
     expected: IfMatch,
     ctx: CurrentApplicationsContext,
 ) -> ApplicationOut:
-    """The mandate allows its holder to sign the instrument from now on, and nothing else. A new legal representative needs `succession`."""
+    """Adds a mandate to the application. From now on, its holder can sign the instrument of accession, but do nothing
+    else. To name a new legal representative, use `succession`.
+    """
     mandate = body.entrusted(ctx.issuer)
     return ctx.application(
         await applications.file_mandate(ctx.tx, application_id, ctx.actor, mandate, expected)
@@ -343,9 +362,11 @@ async def approve_application(
     ctx: CurrentApplicationsContext,
     body: ApproveApplication | None = None,
 ) -> ApplicationOut:
-    """The unit meets both criteria of Art. 28. It becomes a member when the instrument is signed.
+    """Approves the application, confirming that the unit meets both criteria of Art. 28. The unit becomes a member when
+    the instrument of accession is signed.
 
-    If a member or an approved applicant with another identifier has its registered name (`legal_name_zh`), the approval needs `name_confirmed`.
+    If a member or an approved applicant with a different identifier has the same registered name (`legal_name_zh`), the
+    request must set `name_confirmed`.
     """
     is_confirmed = body is not None and body.name_confirmed
     return ctx.application(
@@ -372,7 +393,7 @@ async def refuse_application(
     expected: RequiredIfMatch,
     ctx: CurrentApplicationsContext,
 ) -> ApplicationOut:
-    """A refusal needs one of the two lawful grounds, and reasons (Art. 28)."""
+    """Refuses the application. The request must state one of the two lawful grounds and give reasons (Art. 28)."""
     return ctx.application(
         await applications.refuse_application(
             ctx.tx, application_id, ctx.actor, body.ground, body.reasons, expected
@@ -381,7 +402,9 @@ async def refuse_application(
 
 
 @router.post(
-    "/{application_id}/closing", dependencies=[Depends(REGISTRAR)], summary="Close an application"
+    "/{application_id}/closing",
+    dependencies=[Depends(REGISTRAR)],
+    summary="Close an unauthorized application",
 )
 @declares(HandlerDecidedCancellation, HandlerIsParty, NotAllowedNow, ReasonsMissing, etag=True)
 async def close_application(
@@ -390,7 +413,9 @@ async def close_application(
     expected: RequiredIfMatch,
     ctx: CurrentApplicationsContext,
 ) -> ApplicationOut:
-    """The applicant does not act for the unit. This is not a refusal of the unit (Art. 28)."""
+    """Closes the application because the applicant is not authorized to act for the unit. This is not a refusal of the
+    unit (Art. 28).
+    """
     reasons = body.reasons
     return ctx.application(
         await applications.close_application(ctx.tx, application_id, ctx.actor, reasons, expected)
@@ -400,7 +425,7 @@ async def close_application(
 @router.post(
     "/{application_id}/instrument",
     dependencies=[Depends(SIGNED_IN)],
-    summary="Sign the instrument of accession",
+    summary="Sign the instrument of accession to become a member",
 )
 @declares(
     AlreadyMember,
@@ -418,7 +443,9 @@ async def close_application(
 async def sign_instrument(
     application_id: ApplicationId, expected: IfMatch, ctx: CurrentApplicationsContext
 ) -> ApplicationOut:
-    """The legal representative or a person with a valid mandate signs. The unit is a member from then on."""
+    """Signs the instrument of accession for an approved application, which makes the unit a member immediately. The
+    caller must be the legal representative or hold a valid mandate to sign.
+    """
     return ctx.application(
         await applications.sign_instrument(ctx.tx, application_id, ctx.actor, expected)
     )
@@ -433,7 +460,7 @@ async def sign_instrument(
 async def retract_application(
     application_id: ApplicationId, expected: IfMatch, ctx: CurrentApplicationsContext
 ) -> ApplicationOut:
-    """Possible until the application is refused or signed."""
+    """Retracts the caller's own application. This is possible until the application is refused or signed."""
     return ctx.application(
         await applications.retract_application(ctx.tx, application_id, ctx.actor, expected)
     )
@@ -450,7 +477,7 @@ DocumentId = Annotated[str, id_path("doc")]
 
 
 class ApplicationDocumentOut(View):
-    """A document of an application."""
+    """A document attached to a membership application."""
 
     id: str
     object: Literal["application_document"] = "application_document"
@@ -460,7 +487,7 @@ class ApplicationDocumentOut(View):
 
 
 class ApplicationDocumentsOut(View):
-    """All documents of an application, oldest first."""
+    """All documents attached to a membership application, oldest first."""
 
     items: list[ApplicationDocumentOut]
 
@@ -477,19 +504,21 @@ async def add_application_document(
     application_id: ApplicationId,
     upload: CurrentUpload,
     ctx: CurrentContext,
-    title: Annotated[Line, Query(description="What the document is.")],
+    title: Annotated[Line, Query(description="A title that describes the document.")],
 ) -> ApplicationDocumentOut:
-    """For the applicant, until the application is decided. The file is the request body, at most 5 MiB."""
+    """Attaches a file to the application. Only the applicant can do this, while the application is in progress. Send
+    the file as the request body (at most 5 MiB).
+    """
     row = await applications.add_document(ctx.tx, application_id, ctx.actor, title, upload)
     return ApplicationDocumentOut.from_row(row, object="application_document")
 
 
-@documents_router.get("", summary="An application's documents")
+@documents_router.get("", summary="List an application's documents")
 @declares(NotFound)
 async def list_application_documents(
     application_id: ApplicationId, ctx: CurrentContext
 ) -> ApplicationDocumentsOut:
-    """For the parties and the registrar."""
+    """Lists the documents attached to the application. Available to its parties and to registrars."""
     await store.read_application(ctx.db, application_id, ctx.actor)
     return ApplicationDocumentsOut(
         items=[
@@ -501,7 +530,7 @@ async def list_application_documents(
 
 @documents_router.get(
     "/{id}",
-    summary="Download a document of an application",
+    summary="Download an application's document",
     response_class=Response,
     responses=FILE_RESPONSE,
 )
@@ -509,7 +538,7 @@ async def list_application_documents(
 async def download_application_document(
     application_id: ApplicationId, id: DocumentId, ctx: CurrentContext, request: Request
 ) -> Response:
-    """For the parties and the registrar."""
+    """Returns the content of an attached document. Available to the application's parties and to registrars."""
     await store.read_application(ctx.db, application_id, ctx.actor)
     document = await store.get_document(ctx.db, application_id, id)
     if document.content:
@@ -530,7 +559,9 @@ refusals_router = APIRouter(
 
 
 class ReopenApplication(Body):
-    """Why the refusal was a mistake. The applicant reads this."""
+    """A request to revoke the refusal of an application. `reasons` explains why the refusal was a mistake, and is shown
+    to the applicant.
+    """
 
     model_config = sent({"reasons": "误将另一份申请的决定登记在本申请上。"})
 
@@ -538,7 +569,9 @@ class ReopenApplication(Body):
 
 
 @refusals_router.post(
-    "/correction", summary="Correct the reasons of a refusal", responses=PENDING_APPROVAL
+    "/correction",
+    summary="Correct the reasons for refusing an application",
+    responses=PENDING_APPROVAL,
 )
 @declares(
     GroundNotLawful,
@@ -555,7 +588,9 @@ async def correct_refusal(
     expected: IfMatch,
     ctx: CurrentApplicationsContext,
 ) -> ApplicationOut:
-    """It needs a second registrar. The former words stay in `earlier_refusals`, and the applicant is told."""
+    """Replaces the ground and reasons of the refusal. Requires a second registrar's approval. The previous wording
+    remains in `earlier_refusals`, and the applicant is notified.
+    """
     return ctx.application(
         await refusals.correct_refusal(
             ctx.tx, application_id, ctx.own_subject, body.ground, body.reasons, expected
@@ -563,7 +598,9 @@ async def correct_refusal(
     )
 
 
-@refusals_router.post("/reopening", summary="Take a refusal back", responses=PENDING_APPROVAL)
+@refusals_router.post(
+    "/reopening", summary="Reopen a refused application", responses=PENDING_APPROVAL
+)
 @declares(AlreadyMember, HandlerDecidedCancellation, HandlerIsParty, etag=True, approval=True)
 async def reopen_application(
     application_id: ApplicationId,
@@ -571,7 +608,9 @@ async def reopen_application(
     expected: IfMatch,
     ctx: CurrentApplicationsContext,
 ) -> ApplicationOut:
-    """It needs a second registrar. The application is `submitted` again, with a new term, and the applicant is told."""
+    """Revokes the refusal. Requires a second registrar's approval. The application returns to `submitted` with a new
+    review deadline, and the applicant is notified.
+    """
     return ctx.application(
         await refusals.reopen_application(
             ctx.tx, application_id, ctx.own_subject, body.reasons, expected

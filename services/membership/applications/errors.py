@@ -1,4 +1,4 @@
-"""API errors about applications."""
+"""API errors for membership applications."""
 
 from shared.kernel.errors import Conflict, Forbidden, Invalid
 from shared.kernel.text import Text
@@ -12,14 +12,14 @@ class TooManyApplications(Conflict):
 
 
 class TooManyDocuments(Conflict):
-    """The application has ``most`` documents, which is the limit."""
+    """The application already has the maximum of ``most`` documents."""
 
     zh = "该申请的材料已达上限 ``most`` 份。"
     title = Text("材料过多", "Too many documents")
 
 
 class NotTheApplicant(Forbidden):
-    """Only the applicant can resubmit or retract the application, or file mandates with it."""
+    """Only the applicant can resubmit or retract the application, or add mandates to it."""
 
     zh = "只有申请人可以重新提交或撤回申请，或为其提交授权。"
     title = Text("仅限申请人办理", "Only the applicant may do this")
@@ -27,7 +27,9 @@ class NotTheApplicant(Forbidden):
 
 
 class HandlerIsParty(Forbidden):
-    """Registrars cannot handle an application in which they are applicant, legal representative or entrusted signatory."""
+    """Registrars cannot handle an application in which they are the applicant, the legal representative or an
+    authorized signatory.
+    """
 
     zh = "登记人员不得办理自己作为申请人、法定代表人或受托签署人的申请。"
     title = Text("经办人须与申请单位无关", "The registrar is a party to this application")
@@ -35,17 +37,17 @@ class HandlerIsParty(Forbidden):
 
 
 class HandlerDecidedCancellation(Forbidden):
-    """Registrars who took part in cancelling a membership cannot handle the return of the unit (Art. 23, 28)."""
+    """Registrars who took part in cancelling a unit's membership cannot handle its application to rejoin
+    (Art. 23, 28).
+    """
 
     zh = "参与过除名决定的登记人员不得办理该单位的重新加入（第二十三条、第二十八条）。"
-    title = Text(
-        "曾参与除名决定者须回避", "Those who took part in the cancellation cannot handle the return"
-    )
+    title = Text("曾参与除名决定者须回避", "The registrar took part in cancelling this membership")
     who_can = Text("另一名登记员", "another registrar")
 
 
 class MissingItemsUnnamed(Invalid):
-    """An application can be returned only with a list of what is missing."""
+    """To return an application, list the items that are missing."""
 
     zh = "退回申请时须列明所缺材料。"
     title = Text("须写明缺少的材料", "State what is missing")
@@ -61,8 +63,9 @@ class GroundNotLawful(Invalid):
 
 
 class ReasonsMissing(Invalid):
-    """State the reasons. They are required for a refusal (Art. 28), for closing an application of a person who does not act
-    for the unit, for an access code of a member that has a representative, and for an ending to which a unit has objected.
+    """Please give reasons. They are required to refuse an application (Art. 28), to close an application because the
+    applicant is not authorized, to issue an access code for a member that already has a representative, and to uphold a
+    termination to which a unit has objected.
     """
 
     zh = "请说明理由。拒绝申请（第二十八条）、因申请人未获委托而终结申请、为已有代表的成员签发启用码、维持单位已提出异议的终止登记，均须说明理由。"
@@ -80,27 +83,30 @@ class RulesNotAccepted(Conflict):
     title = Text("申请人未承诺遵守公约", "The applicant has not accepted the rules")
     who_can = Text(
         "登记员，但须先退回申请，由申请人承诺遵守公约",
-        "a registrar, after the application was returned and the rules were accepted",
+        "a registrar, once the application has been returned and the applicant has accepted the rules",
     )
 
 
 class NotEntitledToSign(Forbidden):
-    """Only the legal representative or a person with a valid mandate can sign the instrument (Art. 26).
+    """Only the legal representative or a person with a valid mandate can sign for the unit to join (Art. 26).
 
-    The mandate must be on file and valid at the moment of signing. The application stays approved
-    until an entitled person signs.
+    The mandate must be on file and valid at the time of signing. The application stays approved until an authorized
+    person signs.
     """
 
     zh = "只有法定代表人或持有效授权的人可以签署加入书（第二十六条）。"
     title = Text("签署人无有效授权", "The signatory has no valid mandate")
     who_can = Text(
         "申请中写明的法定代表人，或者申请人提交了委托的人",
-        "the legal representative in the application, or a person for whom the applicant files a mandate",
+        "the legal representative named in the application, or a person whom the applicant has authorized to sign",
     )
 
 
 class HandledByRepresentative(Forbidden):
-    """Registrars who handled an application can neither sign its instrument nor get a mandate from it."""
+    """Registrars who handled an application cannot sign for the unit to join, or receive a mandate from it."""
 
     zh = "办理过该申请的登记人员不得签署加入书，也不得取得该单位的授权。"
-    title = Text("经办人不得代表申请单位", "The registrar who handled it cannot represent the unit")
+    title = Text(
+        "经办人不得代表申请单位",
+        "A registrar who handled the application cannot represent the unit",
+    )

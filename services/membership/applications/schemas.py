@@ -1,4 +1,4 @@
-"""The request bodies and views of applications."""
+"""Request and response models for membership applications."""
 
 from dataclasses import asdict
 from datetime import date, datetime
@@ -96,22 +96,24 @@ _APPLICATION: dict[str, JsonValue] = {
 
 
 class ParticularsIn(Body):
-    """The particulars of a unit."""
+    """The details of an organization: names, sectors, legal representative and contact details."""
 
     legal_name_zh: Annotated[Line, NAME]
     legal_name_en: Annotated[
-        Line | None, NAME, Field(description="By default, the Chinese name.")
+        Line | None, NAME, Field(description="Defaults to the Chinese name.")
     ] = None
     sectors: Annotated[list[SectorKey], Field(min_length=1, max_length=50), KNOWN_SECTORS]
     legal_representative: Annotated[Line, NAME]
     contact_email: Email
     contact_phone: Annotated[Line | None, PHONE] = None
-    group: Annotated[Line | None, NAME, Field(description="The disclosed affiliation, if any.")] = (
-        None
-    )
+    group: Annotated[
+        Line | None,
+        NAME,
+        Field(description="The corporate group that the organization has disclosed, if any."),
+    ] = None
 
     def checked(self) -> Particulars:
-        """The particulars as a domain object. Raises ParticularsNotValid."""
+        """Validate the details and convert them to a domain object. Raises ``ParticularsNotValid``."""
         english = {"legal_name_en": self.legal_name_en or self.legal_name_zh}
         try:
             return Particulars.checked(**self.model_dump() | english)
@@ -121,7 +123,9 @@ class ParticularsIn(Body):
 
 
 class EntrustedMandateIn(Body):
-    """A mandate to sign the instrument for the unit. ``valid_until`` is exclusive."""
+    """A mandate that authorizes a person to sign the instrument of accession for the unit. `valid_until` is
+    exclusive.
+    """
 
     model_config = sent({"name": "李敏", "subject": {"sub": "li.min"}, "valid_from": LONG_AGO})
 
@@ -131,35 +135,36 @@ class EntrustedMandateIn(Body):
     valid_until: Moment | None = None
 
     def entrusted(self, issuer: Issuer) -> EntrustedMandate:
-        """The mandate as a domain object."""
+        """Convert the signing mandate to a domain object."""
         return EntrustedMandate(
             self.name, self.subject.within(issuer), self.valid_from, self.valid_until
         )
 
 
 class ResubmitApplication(Body):
-    """The completed application."""
+    """The completed details with which a returned application is resubmitted."""
 
     model_config = sent(_COMPLETED)
 
     particulars: ParticularsIn
     legal_representative_subject: Annotated[
-        SubjectBody | None, Field(description="By default, the applicant.")
+        SubjectBody | None,
+        Field(description="The legal representative's account. Defaults to the applicant."),
     ] = None
     accepts_rules: Flag
     remark: Annotated[
         Prose | None,
-        Field(description="What the registrar should know, such as why an item is missing."),
+        Field(description="A note for the registrar, such as why an item is missing."),
     ] = None
 
     def represented_by(self, issuer: Issuer, applicant: Subject) -> Subject:
-        """The legal representative: by default, the applicant."""
+        """Return the legal representative's account, which defaults to the applicant."""
         given = self.legal_representative_subject
         return given.within(issuer) if given else applicant
 
 
 class SubmitApplication(ResubmitApplication):
-    """An application to accede (Art. 28)."""
+    """An organization's application for membership (Art. 28)."""
 
     model_config = sent({"identifier": "91110108QTY458N227", **_COMPLETED})
 
@@ -170,7 +175,10 @@ class SubmitApplication(ResubmitApplication):
 
 
 class NameSuccessor(Body):
-    """The new legal representative. Name and account change together, or the former one would act under the new name."""
+    """The new legal representative of an applying organization.
+
+    The name and the account change together; otherwise the previous representative would act under the new name.
+    """
 
     model_config = sent({"legal_representative": "王强", "subject": {"sub": "wang.qiang"}})
 
@@ -179,7 +187,7 @@ class NameSuccessor(Body):
 
 
 class ReturnApplication(Body):
-    """A list of what is missing."""
+    """The missing items that the applicant must supply before resubmitting the application."""
 
     model_config = sent({"missing": ["Proof of the legal representative"]})
 
@@ -187,7 +195,7 @@ class ReturnApplication(Body):
 
 
 class ApproveApplication(AddedBody):
-    """Needed only if another unit has the name of the applicant."""
+    """Options for approving an application. Required only if another unit has the same name as the applicant."""
 
     model_config = sent({"name_confirmed": False})
 
@@ -195,7 +203,7 @@ class ApproveApplication(AddedBody):
 
 
 class RefuseApplication(Body):
-    """A lawful ground (Art. 28) and the reasons."""
+    """The lawful ground (Art. 28) and the reasons for refusing an application."""
 
     model_config = sent({"ground": "not_a_practitioner", "reasons": "Runs no Internet business."})
 
@@ -203,7 +211,7 @@ class RefuseApplication(Body):
         str,
         Field(
             max_length=80,
-            description="One of the two lawful grounds.",
+            description="One of the two lawful grounds for refusal.",
             json_schema_extra={"enum": [ground.value for ground in RefusalGround]},
         ),
     ]
@@ -211,7 +219,7 @@ class RefuseApplication(Body):
 
 
 class CloseApplication(Body):
-    """Why the applicant does not act for the unit."""
+    """The reasons for closing an application whose applicant is not authorized to act for the unit."""
 
     model_config = sent({"reasons": "该单位来函称未委托申请人。"})
 
@@ -219,7 +227,7 @@ class CloseApplication(Body):
 
 
 class ParticularsOut(View):
-    """The particulars of a unit."""
+    """The details of an organization: names, sectors, legal representative and contact details."""
 
     legal_name_zh: str
     legal_name_en: str
@@ -232,12 +240,11 @@ class ParticularsOut(View):
 
     @classmethod
     def of(cls, particulars: Particulars) -> "ParticularsOut":
-        """The view of ``particulars``."""
         return cls(**asdict(particulars))
 
 
 class EntrustedMandateOut(View):
-    """A mandate to sign the instrument. ``valid_until`` is exclusive."""
+    """A mandate that authorizes a person to sign the instrument of accession. `valid_until` is exclusive."""
 
     name: str
     subject: SubjectOut
@@ -246,19 +253,19 @@ class EntrustedMandateOut(View):
 
 
 class SignedTextOut(View):
-    """The wording that a unit signed. `text_digest` is the `digest` of that version of the convention."""
+    """The version of the convention that a unit signed. `text_digest` equals the `digest` of that version."""
 
     convention_version: int
     text_digest: str
 
     @classmethod
     def of(cls, signed: SignedText | None) -> "SignedTextOut | None":
-        """The view, or None if nothing is recorded."""
+        """Build the response model, or return None if no signed text was recorded."""
         return cls.from_row(signed) if signed else None
 
 
 class EarlierRefusalOut(View):
-    """A refusal whose words were corrected, or that was taken back."""
+    """A previous refusal of the application, which was later corrected or revoked."""
 
     ground: str | None
     reasons: str | None
@@ -268,7 +275,7 @@ class EarlierRefusalOut(View):
 
 
 class ApplicationOut(View):
-    """An application as its parties and the registrar see it."""
+    """A membership application, as shown to its parties and to registrars."""
 
     model_config = shown(_APPLICATION)
 
@@ -288,7 +295,7 @@ class ApplicationOut(View):
     remark: str | None
     entrusted: Annotated[
         list[EntrustedMandateOut],
-        Field(description="The persons with a mandate to sign the instrument."),
+        Field(description="The people authorized to sign the instrument of accession."),
     ]
     member_id: str | None
     missing: list[str]
@@ -298,32 +305,35 @@ class ApplicationOut(View):
     review_overdue: bool
     review_basis: BasisOut
     decided_at: datetime | None
-    decided_by: Annotated[SubjectOut | None, Field(description="Only for the registrar.")]
+    decided_by: Annotated[
+        SubjectOut | None,
+        Field(description="The registrar who made the decision. Shown only to registrars."),
+    ]
     signed_at: datetime | None
     signed_text: SignedTextOut | None
     signature_due_on: Annotated[
         date | None,
-        Field(description="An approved application that is not signed by then is closed."),
+        Field(
+            description="The deadline for signing. An approved application that is not signed by this date is closed."
+        ),
     ]
     closed_because: ClosingReason | None
     former_membership: Annotated[
         MembershipRecordOut | None,
         Field(
-            description="The history of a returning unit. Only for the registrar; null in lists."
+            description="The membership history of a returning unit. Shown only to registrars; null in lists."
         ),
     ]
     formerly_used_by: Annotated[
         list[str] | None,
         Field(
-            description="The ids of the units that had this identifier before a correction. Only for the registrar, and not in"
-            " the response to an action."
+            description="The ids of the units that had this identifier before it was corrected. Shown only to registrars, and not in the response to an action."
         ),
     ]
     other_applications: Annotated[
         list[str] | None,
         Field(
-            description="The ids of the other applications in progress for the same legal entity. Only for the registrar,"
-            " and not in the response to an action."
+            description="The ids of the other applications in progress for the same organization. Shown only to registrars, and not in the response to an action."
         ),
     ]
     created_at: datetime

@@ -1,6 +1,6 @@
-"""Queries on applications, their documents, and the versions of the convention that applicants sign.
+"""SQL queries for membership applications, their documents, and the convention versions that applicants sign.
 
-A legal entity can have several applications in progress, because anyone can apply in its name.
+An organization can have several applications in progress, because anyone can apply in its name.
 """
 
 from collections.abc import Sequence
@@ -80,11 +80,13 @@ IS_PARTY = or_(
 def applications_of(
     *, one: bool = False, party: bool, status: bool = False, q: bool = False
 ) -> Select[Any]:
-    """Applications, newest first, each with the instant ``now``.
+    """Build the query that lists applications, newest first, with the current time in the column ``now``.
 
-    ``one``, ``party``, ``status``, ``q``: whether the query filters by id, by the ``subject`` of a party, by status, and by
-    ``words`` of the names or of the identifier. Their values are parameters. Without ``party``, ``others`` has the ids
-    of the other applications in progress for the same legal entity, and ``holders`` those of the units that had its identifier.
+    Each flag adds a filter whose value is a bound parameter: ``one`` filters by ``id``, ``party`` by the ``subject`` of
+    a party, ``status`` by status, and ``q`` by ``words`` in the names or the identifier.
+
+    Unless ``party`` is set, there are two more columns: ``others``, the ids of the organization's other applications in
+    progress, and ``holders``, the ids of the units that previously had its identifier.
     """
     statement = paginated(
         select(applications, NOW.label("now")), applications.c.id, descending=True
@@ -104,13 +106,13 @@ def applications_of(
 
 
 def party(actor: Actor) -> dict[str, Any]:
-    """The parameters of ``applications_of`` for the applications to which the actor is a party."""
+    """Return the bound parameters that restrict ``applications_query`` to applications the actor is a party to."""
     subject = subject_of(actor)
     return {"subject": subject, "entrusted": [{"subject": asdict(subject)}]}
 
 
 async def read_application(db: Reader, application_id: str, actor: Actor) -> Row[Any]:
-    """The row of one application. Raises NotFound unless the actor is a party to it or the registrar."""
+    """Return an application's row. Raises ``NotFound`` unless the actor is a party to it or a registrar."""
     row = await db.row(
         applications_of(one=True, party=not actor.has(Role.REGISTRAR)),
         id=application_id,
@@ -120,7 +122,7 @@ async def read_application(db: Reader, application_id: str, actor: Actor) -> Row
 
 
 REMINDER_DAYS = 7
-"""How many days before the end of the term for the signature the applicant is reminded."""
+"""Number of days before the signing deadline at which the applicant is reminded."""
 
 _IS_APPROVED = applications.c.status == ApplicationStatus.APPROVED
 
@@ -143,17 +145,19 @@ _LOCK = (
     .order_by(applications.c.id)
     .with_for_update()
 )
-"""Locks all applications of the legal entity in the same order, because an approval closes the others."""
+"""Query that locks all applications of one organization, because approving one closes the others.
+
+The rows are always locked in the same order.
+"""
 
 
 async def lock_application(tx: Transaction, application_id: str) -> Application:
-    """One application, locked together with the others of the same legal entity. Raises NotFound."""
+    """Lock and return an application, also locking the organization's other applications. Raises ``NotFound``."""
     rows = await tx.rows(_LOCK, id=application_id)
     return from_row(Application, found(next((r for r in rows if r.id == application_id), None)))
 
 
 async def save_application(tx: Transaction, application: Application) -> None:
-    """Save the application."""
     await tx.save(applications, to_row(applications, application, updated_at=tx.now))
 
 
@@ -172,13 +176,13 @@ _LOCK_LIVE = (
 async def lock_live_applications(
     tx: Transaction, identifiers: Sequence[str], *, but: Sequence[str]
 ) -> list[Application]:
-    """The applications in progress of these legal entities, locked. ``but``: ids to leave out."""
+    """Lock and return the applications in progress for the given organizations, except those whose id is in ``but``."""
     rows = await tx.rows(_LOCK_LIVE, identifiers=identifiers, but=but)
     return [from_row(Application, row) for row in rows]
 
 
 async def count_in_progress(tx: Transaction, applicant: Subject) -> int:
-    """The number of applications in progress that a person has submitted."""
+    """Count the applications in progress that ``applicant`` has submitted."""
     count: int = await tx.value(
         "SELECT count(*) FROM applications WHERE applicant = :applicant AND status = ANY (:live)",
         applicant=str(applicant),
@@ -188,7 +192,7 @@ async def count_in_progress(tx: Transaction, applicant: Subject) -> int:
 
 
 async def ids_unsigned(tx: Transaction) -> Sequence[str]:
-    """The ids of the approved applications whose term for the signature has ended."""
+    """Return the ids of the approved applications whose signing deadline has passed."""
     rows = await tx.rows(
         "SELECT id FROM applications WHERE status = 'approved' AND signature_due_on < :today ORDER BY id",
         today=tx.today,
@@ -202,7 +206,10 @@ _TO_REMIND = (
 
 
 async def ids_to_remind(tx: Transaction) -> Sequence[str]:
-    """The ids of the applications that are late, or whose term for the signature ends soon, if nobody was told."""
+    """Return the ids of the applications that are due for a reminder and have not had one.
+
+    A reminder is due when the review is overdue or the signing deadline is near.
+    """
     return [row.id for row in await tx.rows(_TO_REMIND)]
 
 
@@ -210,13 +217,13 @@ _NEXT_REMINDER = select(func.min(_REMINDED_ON)).where(_WAITS)
 
 
 async def next_reminder_on(tx: Transaction) -> date | None:
-    """The day on which the next application is late or needs a reminder. None if there is none."""
+    """Return the date of the next reminder for any application, or None if no reminder is outstanding."""
     day: date | None = await tx.value(_NEXT_REMINDER)
     return day
 
 
 async def first_signature_due_on(tx: Transaction) -> date | None:
-    """The earliest last day for a signature among the approved applications. None if there are none."""
+    """Return the earliest signing deadline of any approved application, or None if there is none."""
     day: date | None = await tx.value(
         "SELECT min(signature_due_on) FROM applications WHERE status = 'approved'"
     )
@@ -229,13 +236,16 @@ _FILES = FileStore(application_documents, application_chunks)
 async def add_document(
     tx: Transaction, application_id: str, title: str, upload: Upload
 ) -> StoredFile:
-    """Save a document. Returns its row."""
+    """Store an uploaded file as a document of the application and return its metadata."""
     return await _FILES.add(tx, title, upload, application_id=application_id, content=b"")
 
 
 @dataclass(frozen=True, slots=True)
 class DocumentToSend:
-    """A document to download. The first releases stored the ``content`` in its row; otherwise that is empty."""
+    """An application's document, prepared for download.
+
+    ``content`` is empty unless the document dates from the first releases, which stored the file in the row itself.
+    """
 
     title: str
     size: int
@@ -243,7 +253,7 @@ class DocumentToSend:
 
 
 async def get_document(db: Reader, application_id: str, document_id: str) -> DocumentToSend:
-    """A document of an application. Raises NotFound."""
+    """Fetch an application's document for download. Raises ``NotFound``."""
     row = await db.row(
         "SELECT title, size, content FROM application_documents WHERE id = :id AND application_id = :application_id",
         id=document_id,
@@ -253,7 +263,6 @@ async def get_document(db: Reader, application_id: str, document_id: str) -> Doc
 
 
 async def count_documents(tx: Transaction, application_id: str) -> int:
-    """The number of documents of an application."""
     count: int = await tx.value(
         "SELECT count(*) FROM application_documents WHERE application_id = :application_id",
         application_id=application_id,
@@ -262,7 +271,7 @@ async def count_documents(tx: Transaction, application_id: str) -> int:
 
 
 async def list_documents(db: Reader, application_id: str) -> list[StoredFile]:
-    """The documents of an application without their contents, oldest first."""
+    """Return the metadata of an application's documents, oldest first."""
     return from_rows(
         StoredFile,
         await db.rows(
@@ -278,13 +287,16 @@ async def list_documents(db: Reader, application_id: str) -> list[StoredFile]:
 async def save_version_copy(
     tx: Transaction, number: int, in_force_on: date, text_digest: str
 ) -> None:
-    """Store a version. Storing it again changes nothing."""
+    """Store a local copy of a convention version's number, effective date and digest. This is idempotent."""
     row = {"number": number, "in_force_on": in_force_on, "text_digest": text_digest}
     await tx.save(convention_versions, row)
 
 
 async def find_text_to_sign(tx: Transaction) -> SignedText | None:
-    """The version in force today, or the first one before its first day. None if no text is published."""
+    """Return the convention version that applicants sign today, or None if no text has been published.
+
+    This is the version in force, or the first version if that has not yet taken effect.
+    """
     row = await tx.row(
         """
         SELECT number, text_digest FROM convention_versions
@@ -300,7 +312,10 @@ _SIGNED = select(applications.c.signed_text).where(applications.c.id == bindpara
 
 
 async def find_signed_text(tx: Transaction, accession: Period) -> SignedText | None:
-    """What a unit signed to begin this period. None if that was not recorded, as for a member from a list."""
+    """Return the convention version that a unit signed to begin the given membership period.
+
+    Returns None if it was not recorded, for example for an imported member.
+    """
     if accession.basis is AccessionBasis.FOUNDING:
         row = await tx.row(
             "SELECT number, text_digest FROM convention_versions WHERE number = :number",

@@ -1,4 +1,4 @@
-"""The tables of applications, their documents, and the versions of the convention that applicants sign."""
+"""Tables for membership applications, their documents, and the convention versions that applicants sign."""
 
 from sqlalchemy import (
     Boolean,

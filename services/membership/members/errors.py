@@ -1,21 +1,22 @@
-"""API errors about members' details."""
+"""API errors for members' details."""
 
 from shared.kernel.errors import Conflict, Forbidden
 from shared.kernel.text import Text
 
 
 class SecondRegistrarNeeded(Forbidden):
-    """The registrar who issued an access code or made an entry cannot also agree with it."""
+    """The registrar who issued an access code or made an entry cannot also approve it."""
 
     zh = "签发启用码或作出登记的登记人员不能自己复核。"
-    title = Text("须由另一名登记人员同意", "Another registrar must agree")
+    title = Text("须由另一名登记人员同意", "Another registrar must approve this")
     who_can = Text("另一名登记员", "another registrar")
 
 
 class NameTaken(Conflict):
     """The unit with the identifier ``identifier`` has this name. If these are two different units, confirm the name.
 
-    Send the request again with ``name_confirmed``. Case, width, spaces, punctuation and traditional characters make no other name.
+    To confirm, send the request again with ``name_confirmed``. Names are compared without regard to case, character
+    width, spaces, punctuation, or traditional versus simplified characters.
     """
 
     zh = (

@@ -1,4 +1,4 @@
-"""Request and response models of members, their particulars and extras."""
+"""Request and response models for members, their details and their extra fields."""
 
 from collections.abc import Iterable, Mapping
 from datetime import date, datetime
@@ -21,27 +21,31 @@ from shared.http.withheld import WithheldActions
 
 
 class ExtraOut(View):
-    """A column that the office has named itself, and what it says about the unit."""
+    """A custom column defined by the association, with its value for a unit."""
 
     column: str
     text: str
 
 
 class ExtrasOut(View):
-    """What the office's own list says besides the register.
+    """Additional fields that the association stores about a unit, outside the member register.
 
-    Registrars and secretaries see all of it. The unit sees its contact person, its address and its function.
+    Registrars and secretaries see all of them. The unit sees its contact person, postal address and position
+    (`function`).
     """
 
     contact_person: str | None
     postal_address: str | None
-    function: Annotated[str | None, Field(description="In the association, such as 理事.")]
+    function: Annotated[
+        str | None,
+        Field(description="The unit's position in the association, such as 理事 (council member)."),
+    ]
     remark: str | None
     others: list[ExtraOut]
 
     @classmethod
     def of(cls, texts: Mapping[str, str] | None, *, is_officer: bool) -> Self:
-        """What an officer or the unit sees of ``texts``."""
+        """Build the response from a unit's extra fields, omitting those that the caller may not see."""
         seen = {n: text for n, text in (texts or {}).items() if is_officer or n in SEEN_BY_UNIT}
         others = [ExtraOut(column=n, text=seen[n]) for n in sorted(seen) if n not in KNOWN]
         return cls(**{name: seen.get(name) for name in KNOWN}, others=others)
@@ -49,12 +53,14 @@ class ExtrasOut(View):
 
 def _own(name: str) -> str:
     if not is_own_name(name):
-        raise PydanticCustomError("column_taken", "The register has this column, or it is no name")
+        raise PydanticCustomError(
+            "column_taken", "The register already has this column, or the name is not valid"
+        )
     return name
 
 
 class OwnColumn(Body):
-    """A column that the office has named itself, and what it says about the unit. Without a text it is deleted."""
+    """A custom column defined by the association, with its value for a unit. Omit `text` to delete the value."""
 
     column: Annotated[Line, AfterValidator(_own)]
     text: Prose | None = None
@@ -67,7 +73,7 @@ def _each_once(others: list[OwnColumn]) -> list[OwnColumn]:
 
 
 class ReplaceExtras(Body):
-    """All that the office's own list says about a unit besides the register."""
+    """The complete new set of a unit's extra fields, which the association stores outside the member register."""
 
     model_config = sent(
         {
@@ -88,7 +94,7 @@ class ReplaceExtras(Body):
     )
 
     def texts(self) -> dict[str, str | None]:
-        """By the names of their columns."""
+        """Return the values of all built-in and custom extra fields, keyed by column name."""
         known = {name: getattr(self, name) for name in KNOWN}
         return known | {one.column: one.text for one in self.others}
 
@@ -138,16 +144,19 @@ _EVIDENCE = "市监登字〔2026〕第 118 号"
 
 
 NameConfirmed = Annotated[
-    Flag, Field(description="Another unit has this name, and the two are different units.")
+    Flag,
+    Field(
+        description="Set to true to confirm that another unit with the same name is a different organization."
+    ),
 ]
 
 
 def _absent() -> Any:
-    """The default of a field that was not sent. The field does not accept ``null``."""
+    """Provide the default for a field that may be omitted but does not accept ``null``."""
 
 
 class PublicPeriodOut(View):
-    """A membership period."""
+    """A period during which a unit was or is a member."""
 
     id: str
     opened_on: date
@@ -155,32 +164,40 @@ class PublicPeriodOut(View):
 
 
 class EndingGroundOut(View):
-    """The reason for an ending."""
+    """The circumstances of a membership's termination."""
 
     successor_member_id: Annotated[
         str | None, Field(description="The member into which the unit merged.")
     ]
     dissolved_on: Annotated[
-        date | None, Field(description="The day on which the unit ceased to exist.")
+        date | None, Field(description="The date on which the unit ceased to exist.")
     ]
     evidence: Annotated[
-        str | None, Field(description="The reference of the official act. Only for the registrar.")
+        str | None,
+        Field(
+            description="A reference to the official document behind the termination. Shown only to registrars."
+        ),
     ]
 
 
 class PeriodOut(PublicPeriodOut, EndingGroundOut):
-    """A membership period and how it ended. Only the member and the registrar see this."""
+    """A membership period and how it ended. Shown only to the member and to registrars."""
 
     basis: AccessionBasis
     ending: Ending | None
-    ending_id: Annotated[str | None, Field(description="See `/v1/endings/{id}`.")] = None
+    ending_id: Annotated[
+        str | None,
+        Field(
+            description="The id of the termination that ended the period. See `/v1/endings/{id}`."
+        ),
+    ] = None
     ground_case_id: str | None
 
 
 class AnnouncedEndingOut(EndingGroundOut):
-    """An ending that takes effect on a later day.
+    """A pending termination of a membership, which takes effect on a later date.
 
-    While `is_unconfirmed` is true, it waits for a registrar: `/v1/endings/{id}`.
+    While `is_unconfirmed` is true, it awaits a registrar's confirmation; see `/v1/endings/{id}`.
     """
 
     id: str
@@ -191,10 +208,11 @@ class AnnouncedEndingOut(EndingGroundOut):
 
 
 class SettledEndingOut(EndingGroundOut):
-    """An announced ending that has no effect, and why.
+    """An announced termination of a membership that has no effect. `outcome` gives the reason.
 
-    `moot`: another ending took effect first, which `ended_by` and `ended_on` describe. `lapsed`:
-    the successor ceased before the merger. A cancellation is `retracted` while it waits for its case.
+    - `moot`: another termination, described by `ended_by` and `ended_on`, took effect first.
+    - `lapsed`: the successor's membership ended before the merger.
+    - `retracted`: also used for a cancellation that is suspended while its case is pending.
     """
 
     kind: Ending
@@ -207,65 +225,77 @@ class SettledEndingOut(EndingGroundOut):
 
 
 class MembershipRecordOut(View):
-    """All periods of a unit, and all announced endings that have no effect."""
+    """A unit's membership history: all its periods, and all announced terminations that have no effect."""
 
     periods: list[PeriodOut]
     settled_endings: list[SettledEndingOut]
 
 
 class ContactOut(View):
-    """How to reach a unit. Only the member itself and the registrar see this.
+    """A unit's contact details. Shown only to the member itself and to registrars.
 
-    The legal representative and the e-mail address are empty texts if an imported list had none.
+    `legal_representative` and `contact_email` are empty strings if the imported member list did not include them.
     """
 
     legal_representative: str
     contact_email: str
     contact_phone: str | None
     unreachable: Annotated[
-        bool, Field(description="A registrar has set it, or one of the next three is true.")
+        bool,
+        Field(
+            description="True if a registrar has marked the unit as unreachable, or if `email_refused`, `post_returned` or `mandates_ended` is true."
+        ),
     ]
-    email_refused: Annotated[bool, Field(description="The contact address does not exist.")]
-    post_returned: Annotated[bool, Field(description="A letter to the unit came back.")]
+    email_refused: Annotated[
+        bool, Field(description="True if the contact e-mail address does not exist.")
+    ]
+    post_returned: Annotated[
+        bool, Field(description="True if a letter to the unit was returned undelivered.")
+    ]
     mandates_ended: Annotated[
-        bool, Field(description="The last mandate for all matters has ended.")
+        bool, Field(description="True if the unit's last mandate for all matters has ended.")
     ]
 
 
 class CorrectionOut(View):
-    """What a registrar wants to put right in the entry of a unit. Null: that is right already."""
+    """A correction to a unit's register entry, proposed by a registrar. Null fields remain unchanged."""
 
     identifier: str | None
     member_since: date | None
     identifier_confirmed: Annotated[
-        bool, Field(description="The code is right, even if its check digit is wrong.")
+        bool,
+        Field(
+            description="True if the identifier is confirmed as correct even if its check digit is wrong."
+        ),
     ]
     exchanged_with: Annotated[
         str | None,
-        Field(description="The member that has `identifier`, and gets that of this unit."),
+        Field(
+            description="The id of the member that currently has `identifier`. The two units swap identifiers."
+        ),
     ] = None
     evidence: str
 
 
 class MemberDetailsOut(MembershipRecordOut):
-    """Fields that only the member itself and the registrar see."""
+    """The non-public details of a member. Shown only to the member itself and to registrars."""
 
     announced_endings: list[AnnouncedEndingOut]
     former_identifiers: list[str]
     awaited_correction: Annotated[
         CorrectionOut | None,
-        Field(description="What waits for the agreement of another registrar."),
+        Field(description="The correction that is pending a second registrar's approval, if any."),
     ]
     not_handed_over_by: Annotated[
         str | None,
         Field(
-            description="Who still has the mandate of the legal representative, although the register names another person."
+            description="The name of the person who still holds the legal representative's mandate, if the register names someone else."
         ),
     ] = None
 
 
 class MemberOut(View):
-    """A unit on the register. The public fields do not say why a unit ceased."""
+    """A current or former member in the register. The public fields do not reveal why a membership ended."""
 
     model_config = shown(_MEMBER)
 
@@ -287,22 +317,28 @@ class MemberOut(View):
     member_since: date
     ceased_on: date | None
     contact: ContactOut | None
-    details: Annotated[MemberDetailsOut | None, Field(description="Always null in lists.")]
+    details: Annotated[
+        MemberDetailsOut | None,
+        Field(
+            description="Non-public details, shown only to the member and to registrars. Always null in lists."
+        ),
+    ]
     created_at: datetime
     updated_at: datetime
     extras: ExtrasOut | None
 
 
 class MembersOut(Page[MemberOut]):
-    """A page of units, and the number of all units that match."""
+    """A page of members, with the total number of matches."""
 
     total: int
 
 
 class ChangeParticulars(Body):
-    """The new values, and the day from which they are valid (default: today).
+    """Changes to a member's details, and the date on which they take effect (default: today).
 
-    Only the registrar can set ``post_returned`` and ``unreachable``, where false also ends the present causes. The contact person and the postal address change at once, and have no history.
+    Only registrars can set `post_returned` and `unreachable`. Setting `unreachable` to false also clears the current
+    reasons why the unit is unreachable. The contact person and postal address change immediately and have no history.
     """
 
     model_config = sent({"legal_name_zh": "北京新名网络科技有限公司", "valid_from": "2026-11-01"})
@@ -325,7 +361,7 @@ class ChangeParticulars(Body):
 
 
 class TakeoverOut(View):
-    """A unit that merged into this one."""
+    """A unit that merged into this member."""
 
     member_id: str
     legal_name_zh: str
@@ -335,7 +371,7 @@ class TakeoverOut(View):
 
 
 class HistoryEntryOut(View):
-    """The names and sectors of a unit from a day on."""
+    """The names and sectors that a unit has from a given date."""
 
     valid_from: date
     register_version: int
@@ -345,7 +381,9 @@ class HistoryEntryOut(View):
 
 
 class MemberHistoryOut(View):
-    """The names and periods of a unit. Only the unit itself and the registrar see why a period ended."""
+    """A unit's names over time and its membership periods. Only the unit itself and registrars see why a period
+    ended.
+    """
 
     model_config = shown(_HISTORY)
 
@@ -356,6 +394,6 @@ class MemberHistoryOut(View):
     took_over: Annotated[
         list[TakeoverOut] | None,
         Field(
-            description="The units that merged into this one. Only for the member and the registrar."
+            description="The units that merged into this member. Shown only to the member and to registrars."
         ),
     ]

@@ -1,4 +1,4 @@
-"""What the routes of membership share: the path parameter of a member, and the access rules."""
+"""Definitions shared by the membership routes: the member id path parameter and the access rules."""
 
 from dataclasses import replace
 from typing import Annotated

@@ -1,4 +1,4 @@
-"""API errors about the register, particulars and mandates."""
+"""API errors for the member register, members' details and mandates."""
 
 from collections.abc import Iterable
 from typing import ClassVar, NamedTuple
@@ -8,7 +8,7 @@ from shared.kernel.text import Text
 
 
 class Problem(NamedTuple):
-    """A problem of one field, or of a whole row (``field`` is None). It never repeats the input."""
+    """A validation error in one field, or in a whole row if ``field`` is None. The message never includes the input."""
 
     field: str | None
     problem: str
@@ -18,7 +18,8 @@ class Problem(NamedTuple):
 
 
 class IdentifierNotValid(Invalid):
-    """The identifier is not a valid unified social credit code: 18 characters, the last one a check digit.
+    """The identifier is not a valid unified social credit code. It must have 18 characters, the last of which is a
+    check digit.
 
     ``reason`` is ``missing``, ``length``, ``characters`` or ``check digit``.
     """
@@ -31,23 +32,23 @@ class IdentifierNotValid(Invalid):
         "length": Text("统一社会信用代码须为18位", "The identifier must have 18 characters"),
         "characters": Text(
             "统一社会信用代码含有不允许的字符",
-            "The identifier contains characters that such codes do not have",
+            "The identifier contains characters that are not allowed",
         ),
         "check digit": Text(
             "统一社会信用代码的校验码不符，请核对。如证照上确为此代码，可由登记员确认",
-            "The check digit does not fit. Is there a typing error? If the certificate shows this code, a registrar can confirm it",
+            "The check digit does not match. Check for typing errors. If the certificate shows this code, a registrar can confirm it",
         ),
     }
 
 
 class ParticularsNotValid(Invalid):
-    """Some particulars are not valid.
+    """Some of the unit's details are not valid.
 
-    ``errors`` lists the fields and what is wrong with them.
+    ``errors`` lists the invalid fields and the problem with each.
     """
 
     zh = "部分登记事项填写有误，详见 errors。"
-    title = Text("登记事项填写有误", "Some particulars are not valid")
+    title = Text("登记事项填写有误", "Some details are not valid")
     reasons: ClassVar = {
         "missing": Text("必填", "This is required"),
         "not an address": Text("须为电子邮件地址", "This must be an email address"),
@@ -75,31 +76,33 @@ class ParticularsNotValid(Invalid):
 
 
 class DayInTheFuture(Invalid):
-    """The day must not be later than ``latest_on``."""
+    """The date must not be later than ``latest_on``."""
 
     zh = "日期不得晚于 ``latest_on``。"
-    title = Text("日期尚未到来", "The day is in the future")
+    title = Text("日期尚未到来", "The date is in the future")
     places = ("?as_of",)
 
 
 class ParticularsBackDated(Conflict):
-    """New particulars cannot take effect before the first ones on the register, on ``earliest_on``."""
+    """New details cannot take effect before the unit's first entry in the register. The earliest date is
+    ``earliest_on``.
+    """
 
     zh = "新的登记事项不得早于首次登记生效，最早为 ``earliest_on``。"
-    title = Text("不得早于首次登记", "The day is before the first entry")
+    title = Text("不得早于首次登记", "The date is before the first entry in the register")
 
 
 class NothingChanged(Conflict):
-    """The register already shows these particulars."""
+    """The register already shows these details."""
 
     zh = "登记册所载事项与此相同。"
-    title = Text("登记事项没有变化", "The particulars would not change")
+    title = Text("登记事项没有变化", "The details are unchanged")
 
 
 class NotMember(Conflict):
-    """The unit is not a member now.
+    """The unit is not currently a member.
 
-    ``ended_by`` and ``ended_on`` say how and when it ceased (Art. 28).
+    ``ended_by`` and ``ended_on`` say how and when its membership ended (Art. 28).
     """
 
     zh = "该单位目前不是成员。"
@@ -114,7 +117,7 @@ class AlreadyMember(Conflict):
 
 
 class PeriodsWouldOverlap(Conflict):
-    """A membership cannot begin before the previous one ended. It can begin on ``earliest_on``."""
+    """A membership cannot begin before the previous one ended. The earliest date is ``earliest_on``."""
 
     zh = "新的成员资格不得早于前一成员资格终止之日，最早为 ``earliest_on``。"
     title = Text("成员期间不得重叠", "Membership periods cannot overlap")
@@ -153,33 +156,35 @@ class CaseEndedNoPeriod(Conflict):
     """This case did not end a membership, so there is nothing to annul."""
 
     zh = "该案件没有终止成员资格，因此无可撤销。"
-    title = Text("该案未导致成员资格终止", "This case ended no membership")
+    title = Text("该案未导致成员资格终止", "This case did not end a membership")
 
 
 class LeftAgainSince(Conflict):
-    """The unit returned after the cancellation and has left again, so annulling it restores nothing."""
+    """The unit rejoined after the cancellation and has since left again, so annulling the cancellation would not
+    restore its membership.
+    """
 
     zh = "该单位除名后曾重新加入并再次退出，撤销除名不会恢复任何资格。"
-    title = Text("该单位其后已再次退出", "The unit has returned and left again since")
+    title = Text("该单位其后已再次退出", "The unit has since rejoined and left again")
 
 
 class ReadmissionDayMissing(Invalid):
-    """A readmission must state the day from which the unit is a member again (Art. 23)."""
+    """A readmission must state the date from which the unit is a member again (Art. 23)."""
 
     zh = "重新接纳须写明该单位恢复成员资格之日（第二十三条）。"
-    title = Text("须载明重新接纳之日", "The day of readmission is missing")
+    title = Text("须载明重新接纳之日", "The readmission date is missing")
 
 
 class ScopesNotOfKind(Invalid):
-    """This kind of representative cannot be allowed to do this.
+    """These permissions do not match this kind of representative.
 
-    A legal representative has exactly ``all``, a machine exactly ``circulars``, an entrusted
+    A legal representative must have exactly the scope ``all``, a machine exactly ``circulars``, and an entrusted
     representative at least one scope.
     """
 
     zh = "授权范围与授权种类不符。"
     title = Text(
-        "授权范围与授权种类不符", "This kind of representative cannot be allowed to do this"
+        "授权范围与授权种类不符", "The permissions do not match the kind of representative"
     )
     places = ("/scopes",)
 
@@ -188,13 +193,13 @@ class MandateTermNotValid(Invalid):
     """A mandate must end after it begins, and it must not have ended already."""
 
     zh = "授权的终止时间须晚于开始时间，且不得已经过去。"
-    title = Text("授权期限有误", "The term of the mandate is not valid")
+    title = Text("授权期限有误", "The mandate's start or end date is not valid")
     places = ("/valid_until", "/entrusted")
 
 
 class SubjectHasMandate(Conflict):
-    """A person or machine can hold only one mandate of a member at a time. To continue a mandate that runs out, appoint
-    its holder again, valid from its end. To change a mandate, remove it first.
+    """A person or system can hold only one mandate from a member at a time. To extend an expiring mandate, appoint its
+    holder again, starting when it expires. To change a mandate, remove it first.
     """
 
     zh = "同一人或系统同一时间只能持有一成员单位的一项授权。如需延续将到期的授权，请再次任命，并将生效日期填为现有授权的到期时间。如需变更授权，请先解除现有授权。"
@@ -202,7 +207,7 @@ class SubjectHasMandate(Conflict):
 
 
 class LastFullMandate(Conflict):
-    """Without this mandate, no representative could act in all matters. Appoint a successor first."""
+    """Removing this mandate would leave no representative who can act in all matters. Appoint a successor first."""
 
     zh = "解除后将没有代表具有全部授权。请先任命继任者。"
     title = Text("须先任命继任者", "Appoint a successor first")

@@ -1,4 +1,4 @@
-"""The tables of the register. The other subjects add their tables to its ``metadata``."""
+"""Tables of the member register. The service's other packages add their tables to the ``metadata`` defined here."""
 
 from typing import Any
 
@@ -39,13 +39,16 @@ NAMES = ("legal_name_zh", "legal_name_en")
 
 
 def names_in(table: Table) -> list[Any]:
-    """SQL: the Chinese and the English name in ``searched_names``. Parameters would keep PostgreSQL from using their indexes."""
+    """Build the SQL expressions that extract the Chinese and the English name from the table's ``searched_names``.
+
+    They use literals, because bound parameters would prevent PostgreSQL from using the indexes on these expressions.
+    """
     space = literal_column("' '", Text)
     return [func.split_part(table.c.searched_names, space, literal_column(n)) for n in "12"]
 
 
 def index_names(table: Table) -> list[Index]:
-    """An index for each of the two names."""
+    """Create hash indexes on the table's normalized Chinese and English names."""
     names = enumerate(names_in(table), start=1)
     return [Index(f"ix_{table.name}_name_{n}", name, postgresql_using="hash") for n, name in names]
 
@@ -167,7 +170,7 @@ mandates = Table(
     Column("revocation", ValueJson(Revocation)),
     Column("took_over_at", Instant),
     Column("reads_all", Boolean, nullable=False, server_default=text("false")),
-    Column("announced_at", Instant),  # when people last heard that it runs out
+    Column("announced_at", Instant),  # when the last expiry notice was sent
     searched("searched_person", "name", "substr(subject, strpos(subject, ' ') + 1)"),
 )
 Index("ix_mandates_member_subject", mandates.c.member_id, mandates.c.subject)

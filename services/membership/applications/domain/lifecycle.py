@@ -1,4 +1,4 @@
-"""The lifecycle of an application."""
+"""The state machine of a membership application."""
 
 from enum import StrEnum
 
@@ -7,7 +7,7 @@ from shared.kernel.lifecycle import Lifecycle
 
 
 class ApplicationAction(StrEnum):
-    """The actions on an application. Each has the name of its route."""
+    """An action on a membership application. Each value is the last path segment of the action's route."""
 
     RETURNING = "returning"
     RESUBMISSION = "resubmission"

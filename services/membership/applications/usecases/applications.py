@@ -1,4 +1,4 @@
-"""Applications, from submission to accession, refusal, retraction or closing."""
+"""Use cases that take a membership application from submission to signing, refusal, retraction or closing."""
 
 from collections.abc import Sequence
 from dataclasses import asdict
@@ -50,9 +50,10 @@ async def submit_application(
     remark: str | None = None,
     most: int,
 ) -> Application:
-    """Submit an application to accede (Art. 28).
+    """Submit a membership application and notify the registrars (Art. 28).
 
-    ``most``: how many applications in progress one person can have. Raises AlreadyMember and TooManyApplications.
+    ``most`` is the maximum number of applications that one person can have in progress. Raises ``AlreadyMember`` or
+    ``TooManyApplications``.
     """
     if await store.count_in_progress(tx, applicant) >= most:
         raise TooManyApplications(most=most)
@@ -85,7 +86,7 @@ async def return_application(
     missing: Sequence[str],
     expected: Expected,
 ) -> Application:
-    """Return an application to the applicant with a list of missing items."""
+    """Send an application back to the applicant with a list of missing items."""
     application = await _locked_application(tx, application_id, registrar, expected)
     application.return_to_applicant(subject_of(registrar), missing)
     await store.save_application(tx, application)
@@ -104,7 +105,7 @@ async def resubmit_application(
     remark: str | None,
     expected: Expected,
 ) -> Application:
-    """Submit a returned application again with completed data."""
+    """Resubmit a returned application with completed details, and notify the registrars."""
     application = await _locked_application(tx, application_id, applicant, expected)
     (await rulebook_in_force(tx)).check_sectors(particulars.sectors, "/particulars/sectors")
     application.resubmit(
@@ -127,7 +128,7 @@ async def name_successor(
     subject: Subject,
     expected: Expected,
 ) -> Application:
-    """Replace the legal representative before the instrument is signed. A registrar reviews the application with the new one."""
+    """Replace the legal representative in an unsigned application, and ask the registrars to review it again."""
     application = await _locked_application(tx, application_id, applicant, expected)
     checked = Particulars.checked(
         **asdict(application.particulars) | {"legal_representative": name}
@@ -146,7 +147,7 @@ async def file_mandate(
     mandate: EntrustedMandate,
     expected: Expected,
 ) -> Application:
-    """Add a mandate to sign the instrument."""
+    """Add a mandate to an application, authorizing a person to sign the instrument of accession."""
     application = await _locked_application(tx, application_id, applicant, expected)
     application.file_mandate(subject_of(applicant), mandate)
     await store.save_application(tx, application)
@@ -156,7 +157,7 @@ async def file_mandate(
 async def add_document(
     tx: Transaction, application_id: str, applicant: Actor, title: str, upload: Upload
 ) -> StoredFile:
-    """Add a document to an application in progress. Returns its row."""
+    """Attach an uploaded document to an application in progress and return the document's metadata."""
     application = await _locked_application(tx, application_id, applicant, ANY_VERSION)
     count = await store.count_documents(tx, application_id)
     application.check_accepts_document(subject_of(applicant), count)
@@ -172,11 +173,12 @@ async def approve_application(
     *,
     is_confirmed: bool = False,
 ) -> Application:
-    """Approve an application, and close the others of the same legal entity. A return needs a second registrar.
+    """Approve an application and close the organization's other applications.
 
-    The unit becomes a member only when the instrument is signed. ``is_confirmed``: it may have the name of another unit.
+    The unit becomes a member only when the instrument of accession is signed. A former member's application requires a
+    second registrar's approval. ``is_confirmed`` allows the unit to have the same name as another unit.
     """
-    await lock_register(tx)  # so that no other unit gets the name meanwhile
+    await lock_register(tx)  # prevents another unit from taking the name concurrently
     application = await _locked_application(tx, application_id, registrar, expected)
     last_day = (await rulebook_in_force(tx)).last_day(SIGNATURE_TERM, tx.today)
     application.approve(subject_of(registrar), tx.now, last_day)
@@ -209,7 +211,7 @@ async def refuse_application(
 async def close_application(
     tx: Transaction, application_id: str, registrar: Actor, reasons: str, expected: Expected
 ) -> Application:
-    """Close an application because its applicant does not act for the unit."""
+    """Close an application because the applicant is not authorized to act for the unit."""
     application = await _locked_application(tx, application_id, registrar, expected)
     application.close_as_not_authorised(subject_of(registrar), reasons, tx.now)
     await store.save_application(tx, application)
@@ -218,7 +220,7 @@ async def close_application(
 
 
 async def close_unsigned_applications(tx: Transaction) -> int:
-    """Close the approved applications that were not signed in time. Returns their number."""
+    """Close the approved applications that were not signed by the deadline, and return how many there were."""
     ids = await store.ids_unsigned(tx)
     for application_id in ids:
         application = await store.lock_application(tx, application_id)
@@ -230,7 +232,7 @@ async def close_unsigned_applications(tx: Transaction) -> int:
 
 
 async def next_unsigned_at(tx: Transaction) -> datetime | None:
-    """When the next approved application will be closed unless it is signed."""
+    """Return the time at which the next signing deadline expires, or None if no application awaits a signature."""
     due_on = await store.first_signature_due_on(tx)
     return None if due_on is None else end_of(due_on, tx.zone)
 
@@ -238,7 +240,6 @@ async def next_unsigned_at(tx: Transaction) -> datetime | None:
 async def retract_application(
     tx: Transaction, application_id: str, applicant: Actor, expected: Expected
 ) -> Application:
-    """Retract an application."""
     application = await _locked_application(tx, application_id, applicant, expected)
     application.retract(subject_of(applicant), tx.now)
     await store.save_application(tx, application)

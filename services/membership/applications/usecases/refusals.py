@@ -1,4 +1,4 @@
-"""Two registrars correct the words of a refusal, or take it back."""
+"""Use cases that correct or revoke the refusal of an application, with a second registrar's approval."""
 
 from services.membership.applications import store
 from services.membership.applications.domain import refusals
@@ -18,7 +18,7 @@ from shared.kernel.versions import Expected
 async def correct_refusal(
     tx: Transaction, application_id: str, by: Subject, ground: str, reasons: str, expected: Expected
 ) -> Application:
-    """Replace the ground and the reasons of a refusal."""
+    """Replace the ground and reasons of an application's refusal."""
     application = await store.lock_application(tx, application_id)
     expected.check(application.version)
     refusals.correct_refusal(application, by, ground, reasons, tx.now)
@@ -30,7 +30,7 @@ async def correct_refusal(
 async def reopen_application(
     tx: Transaction, application_id: str, by: Subject, reasons: str, expected: Expected
 ) -> Application:
-    """Take a refusal back. The registrars have the whole term for the review again."""
+    """Revoke an application's refusal and restart the full review period."""
     application = await store.lock_application(tx, application_id)
     expected.check(application.version)
     unit = await members.lock_entity(tx, application.identifier)
@@ -42,7 +42,10 @@ async def reopen_application(
 
 
 async def _put_right(tx: Transaction, application: Application, title: Text) -> None:
-    """Ask the second registrar, save the application, and write to the address in it. ``title``: with a place for the name."""
+    """Require a second registrar's approval of a corrected or revoked refusal, then save it and e-mail the applicant.
+
+    ``title`` is the title of the approval request, with a ``{}`` placeholder for the unit's name.
+    """
     unit, earlier = application.particulars, application.earlier_refusals[-1]
     question = Question(
         title=Text(title.zh.format(unit.legal_name_zh), title.en.format(unit.legal_name_en)),

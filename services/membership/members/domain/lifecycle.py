@@ -1,4 +1,4 @@
-"""The lifecycle of a member, and the statuses of an application."""
+"""The state machine of a member, and the statuses of a membership application."""
 
 from enum import StrEnum
 
@@ -8,7 +8,7 @@ from shared.kernel.lifecycle import Lifecycle
 
 
 class ApplicationStatus(StrEnum):
-    """The status of an application. ``closed``: it ended without a decision about the unit."""
+    """The status of a membership application. `closed` means that it ended without a decision on the unit."""
 
     SUBMITTED = "submitted"
     RETURNED = "returned"
@@ -20,7 +20,7 @@ class ApplicationStatus(StrEnum):
 
 
 class MemberAction(StrEnum):
-    """What can be done with a member. Each action of people has the name of its route."""
+    """An action on a member. For actions that users take, the value is the name of the route."""
 
     CHANGE = "change"
     CLAIM_CODE = "claim-code"
@@ -75,4 +75,4 @@ RETRACTIONS = {
     _M.WRITTEN_WITHDRAWAL_RETRACTION: Ending.WITHDRAWN,
     _M.WITHDRAWAL_RETRACTION: Ending.WITHDRAWN,
 }
-"""The actions that need an announced ending."""
+"""Maps each retraction action to the kind of termination that must be pending for it to be available."""

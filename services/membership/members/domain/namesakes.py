@@ -1,4 +1,8 @@
-"""Two identifiers with one name are most likely one company, which would have two votes. So a person must confirm the name."""
+"""Detection of duplicate unit names.
+
+Two identifiers with the same name are most likely one company, which would get two votes. A user must therefore confirm
+a duplicate name.
+"""
 
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
@@ -6,12 +10,19 @@ from dataclasses import dataclass
 from services.membership.members.errors import NameTaken
 
 REGISTERED_NAME = "legal_name_zh"
-"""The only name that is compared. Different companies can have the same English name: 华兴 and 华星 are both Huaxing."""
+"""The only name field that is checked for duplicates.
+
+English names are not checked, because different companies can share one: 华兴 and 华星 are both Huaxing.
+"""
 
 
 @dataclass(frozen=True, slots=True)
 class Bearer:
-    """A unit that has a name. ``is_public``: false while the name is planned, or the unit is approved and has not signed."""
+    """A unit that uses a particular name, as found by the duplicate name check.
+
+    ``is_public`` is False while the name change is only scheduled, or while the unit is approved but has not yet
+    signed.
+    """
 
     identifier: str
     member_id: str | None
@@ -19,14 +30,21 @@ class Bearer:
 
 
 def namesake(bearers: Collection[Bearer], unit: str) -> Bearer | None:
-    """Another bearer of a name that ``unit``, an id or identifier, takes. None if it has the name already: that was asked before."""
+    """Return another unit that already uses the name that ``unit`` wants, or None if there is no conflict.
+
+    ``bearers`` are the units with that name, and ``unit`` is a member id or an identifier. There is no conflict if
+    ``unit`` already has the name, because it was checked then.
+    """
     if any(unit in (bearer.identifier, bearer.member_id) for bearer in bearers):
         return None
     return min(bearers, key=lambda bearer: (not bearer.is_public, bearer.identifier), default=None)
 
 
 def check_no_namesake(found: Iterable[Bearer], *, is_registrar: bool) -> None:
-    """Raises NameTaken. Only registrars learn of names that are not public yet."""
+    """Raise ``NameTaken`` if ``found`` contains another unit with the same name.
+
+    Names that are not yet public count only for registrars, so that they are not revealed to others.
+    """
     for other in found:
         if other.is_public or is_registrar:
             raise NameTaken(identifier=other.identifier, pointers=["/name_confirmed"])

@@ -1,4 +1,4 @@
-"""Why a unit cannot be reached, besides a registrar's own remark in its particulars."""
+"""The reasons why a unit counts as unreachable, other than the flag that a registrar sets in its details."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -7,7 +7,7 @@ from typing import Any
 
 @dataclass(frozen=True, slots=True)
 class Causes:
-    """Each of them marks a unit as unreachable for as long as it holds."""
+    """The reasons why a unit is unreachable. The unit is marked as unreachable while any of them is true."""
 
     email_refused: bool = False
     post_returned: bool = False
@@ -19,9 +19,11 @@ class Causes:
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """What a change says about reaching a unit.
+    """The effect that an update of a unit's details has on its reachability.
 
-    ``is_reached``: the present causes count no more. ``post_returned``: None if that is no news. ``rest``: the other changes.
+    - ``is_reached``: True if the current reasons for being unreachable are to be cleared.
+    - ``post_returned``: the new value of the returned-mail flag, or None if it is unchanged.
+    - ``rest``: the remaining changes.
     """
 
     is_reached: bool
@@ -30,7 +32,10 @@ class Finding:
 
 
 def finding_in(changes: Mapping[str, Any], known: Causes, *, is_planned: bool) -> Finding:
-    """What ``changes`` say about the ``known`` causes. ``is_planned``: the particulars change on a later day."""
+    """Work out how ``changes`` to a unit's details affect the ``known`` reasons why it is unreachable.
+
+    ``is_planned`` is True if the changes take effect on a future date.
+    """
     rest = dict(changes)
     returned = rest.pop("post_returned", known.post_returned)
     return Finding(

@@ -1,4 +1,4 @@
-"""A member: its membership periods, its pending endings and its mandates."""
+"""The ``Member`` aggregate: a unit with its membership periods, pending terminations and mandates."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
@@ -66,11 +66,13 @@ NOTHING_TO_TAKE_BACK = {
 
 @dataclass(slots=True)
 class Member:
-    """A unit that is or was a member.
+    """An organization that is or was a member, with its complete record in the register.
 
-    ``periods`` are in chronological order and do not overlap; only the last one can be running.
-    ``pending`` endings take effect at their instant if they are confirmed, even if ``apply_due`` has not recorded them
-    yet. ``settled`` endings have no effect. ``particulars`` are in the order of their entry.
+    - ``periods``: the membership periods in chronological order. They do not overlap, and only the last can be active.
+    - ``pending``: scheduled terminations. A confirmed one takes effect at its time, even if ``apply_due`` has not
+      recorded it yet.
+    - ``settled``: announced terminations that have no effect.
+    - ``particulars``: the history of the unit's details, in the order in which they were recorded.
     """
 
     id: str
@@ -86,36 +88,36 @@ class Member:
 
     @property
     def current(self) -> Period | None:
-        """The last period if it has no recorded ending, otherwise None."""
+        """The current membership period: the last period if no termination is recorded for it, otherwise None."""
         return self.periods[-1] if self.periods and self.periods[-1].is_running else None
 
     @property
     def memberships(self) -> list[Period]:
-        """The periods as people see them: two that were joined are one."""
+        """The membership periods as shown to users, omitting any period that was merged into the next one."""
         return [period for period in self.periods if not period.is_joined]
 
     @property
     def is_member(self) -> bool:
-        """True if the last period has no recorded ending."""
+        """Whether the unit is a member, meaning that no termination is recorded for its last period."""
         return self.current is not None
 
     @property
     def status(self) -> MembershipStatus:
-        """``member`` while a period is running, otherwise ``ceased``."""
+        """The membership status: ``member`` while a period is active, otherwise ``ceased``."""
         return MembershipStatus.MEMBER if self.is_member else MembershipStatus.CEASED
 
     @property
     def due_at(self) -> datetime | None:
-        """When the first confirmed ending takes effect. None if there is none."""
+        """The time at which the earliest confirmed pending termination takes effect, or None if there is none."""
         return min((e.effective_at for e in self.pending if not e.is_unconfirmed), default=None)
 
     @property
     def cancellation_deciders(self) -> frozenset[Subject]:
-        """Everyone who took part in a cancellation that ended one of the periods."""
+        """The people who took part in any decision to cancel the unit's membership that ended one of its periods."""
         return frozenset().union(*(p.ended.deciders for p in self.memberships if p.ended))
 
     def running(self, now: datetime) -> Period:
-        """The period that is running at ``now``. Raises NotMember."""
+        """Return the membership period that is active at ``now``, or raise ``NotMember``."""
         winner = self._ending_in_effect(now)
         if winner is not None:
             raise NotMember(ended_by=winner.kind.value, ended_on=winner.effective_on.isoformat())
@@ -124,7 +126,7 @@ class Member:
         return self.current
 
     def period_at(self, instant: datetime) -> Period | None:
-        """The period that is running at ``instant``, or None."""
+        """Return the membership period that covers ``instant``, or None if the unit is not a member at that time."""
         for period in self.periods:
             end = period.ended.effective_at if period.ended else self.due_at
             if period.opened_at <= instant and (end is None or instant < end):
@@ -132,7 +134,9 @@ class Member:
         return None
 
     def mandates_at(self, instant: datetime) -> list[Mandate]:
-        """The mandates valid at ``instant``. Mandates of earlier periods are not valid in a later one."""
+        """Return the mandates that are valid at ``instant``. Mandates do not carry over to a later membership
+        period.
+        """
         period = self.period_at(instant)
         return [
             mandate
@@ -150,9 +154,11 @@ class Member:
         from_day: date | None = None,
         particulars: Particulars | None = None,
     ) -> tuple[Fact, ...]:
-        """Open a period, from now or from the start of an earlier ``from_day`` (Art. 26, 28).
+        """Make the unit a member by opening a membership period, now or from the start of a past ``from_day``
+        (Art. 26, 28).
 
-        ``particulars``: None if the earlier ones are still valid. Raises the refusals of ``OPENING_RULES``.
+        Pass None as ``particulars`` if the unit's previous details still apply. Raises an error from ``OPENING_RULES``
+        if a check fails.
         """
         day = at.today if from_day is None else from_day
         for rule in OPENING_RULES:
@@ -175,11 +181,10 @@ class Member:
     def announce_withdrawal(
         self, ending_id: str, day: date | None, notice: Wait, at: Moment
     ) -> tuple[Fact, ...]:
-        """Withdraw on ``day``, or by default on the first day that the term of ``notice`` allows (Art. 28).
+        """Withdraw the unit from the convention on ``day``, by default the earliest date that the notice period allows.
 
-        A withdrawal needs no approval. It takes effect at once if the day is today, otherwise at
-        00:00 of the day, and replaces a pending withdrawal. Raises NotMember or
-        WithdrawalDayTooEarly.
+        A withdrawal needs no approval (Art. 28). It takes effect immediately if the date is today, otherwise at 00:00
+        on that date, and replaces any pending withdrawal. Raises ``NotMember`` or ``WithdrawalDayTooEarly``.
         """
         self.running(at.now)
         earliest = notice.day_of_effect(at.today)
@@ -189,9 +194,10 @@ class Member:
         return self.announce(AnnouncedEnding.from_day(ending_id, Ending.WITHDRAWN, on, at), at)
 
     def announce(self, ending: AnnouncedEnding, at: Moment) -> tuple[Fact, ...]:
-        """End the running period at the instant of ``ending``, which replaces a pending one of the same kind.
+        """Schedule the termination ``ending`` of the current membership, or apply it now if it is due and confirmed.
 
-        An ending with the id of a pending one is its next state. Raises NotMember.
+        It replaces any pending termination of the same kind. If it has the id of a pending termination, it is treated
+        as an update of that termination. Raises ``NotMember``.
         """
         self.running(at.now)
         self.pending = [other for other in self.pending if other.id != ending.id]
@@ -199,13 +205,13 @@ class Member:
         return self._end_or_schedule(ending, at)
 
     def waiting(self, kind: Ending) -> list[AnnouncedEnding]:
-        """The pending endings of this kind. Only cancellations can be more than one."""
+        """Return the pending terminations of the given kind. Only for cancellations can there be more than one."""
         return [ending for ending in self.pending if ending.kind is kind]
 
     def retract(self, kind: Ending, now: datetime) -> tuple[Fact, ...]:
-        """Call off a pending withdrawal, merger or dissolution (Art. 28).
+        """Retract a pending withdrawal, merger or dissolution (Art. 28).
 
-        Raises NotMember, NoWithdrawalPending, NoMergerPending or NoDissolutionPending.
+        Raises ``NotMember``, ``NoWithdrawalPending``, ``NoMergerPending`` or ``NoDissolutionPending``.
         """
         self.running(now)
         waiting = self.waiting(kind)
@@ -214,16 +220,17 @@ class Member:
         return self._call_off(waiting, EndingOutcome.RETRACTED, now)
 
     def let_merger_lapse(self, successor_id: str, now: datetime) -> tuple[Fact, ...]:
-        """Call off a pending merger because its successor has ceased. The unit stays a member."""
+        """Call off a pending merger into ``successor_id``, whose membership has ended. This unit remains a member."""
         lost = [e for e in self.waiting(Ending.MERGED) if e.successor_id == successor_id]
         return self._call_off(lost, EndingOutcome.LAPSED, now)
 
     def decide_cancellation(
         self, ending_id: str, cancellation: Cancellation, at: Moment
     ) -> tuple[Fact, ...]:
-        """End the membership by a decision in a case (Art. 23), at once or at a later instant.
+        """Cancel the membership as decided in a violation case (Art. 23), immediately or at a later time.
 
-        The same decision again changes nothing. Moot if the membership has ended. Raises NotMember if there was none.
+        Processing the same decision again changes nothing. If the membership has already ended, the cancellation is
+        recorded as having no effect. Raises ``NotMember`` if the unit was never a member.
         """
         if cancellation.case_id in self._known_cases(cancellation.decision_number):
             return (CancellationKnown(cancellation.case_id),)
@@ -236,9 +243,10 @@ class Member:
         return self._end_or_schedule(ending, at)
 
     def apply_due(self, at: Moment) -> tuple[Fact, ...]:
-        """End the running period by the pending ending that took effect first. The others become moot.
+        """End the current membership period if a pending termination is due, and otherwise do nothing.
 
-        Changes nothing if no ending is due.
+        The termination that took effect first is applied. All other pending terminations are recorded as having no
+        effect.
         """
         winner = self._ending_in_effect(at.now)
         if self.current is None or winner is None:
@@ -248,9 +256,11 @@ class Member:
     def annul_cancellation(
         self, annulment: Annulment, period_id: str, at: Moment
     ) -> tuple[Fact, ...]:
-        """Annul a cancellation (Art. 23): reinstate its period, or open the period ``period_id`` on the day of readmission.
+        """Annul a cancellation of the membership (Art. 23).
 
-        A pending cancellation is called off. Raises the refusals of ``ANNULMENT_RULES`` and ``OPENING_RULES``.
+        Depending on the outcome, this reinstates the cancelled period or opens the new period ``period_id`` on the date
+        of readmission. A cancellation that is still pending is called off. Raises an error from ``ANNULMENT_RULES`` or
+        ``OPENING_RULES`` if a check fails.
         """
         pending = [ending for ending in self.pending if ending.case_id == annulment.case_id]
         if pending:
@@ -264,7 +274,7 @@ class Member:
         return self.reinstate(at)
 
     def reinstate(self, at: Moment) -> tuple[Fact, ...]:
-        """Reopen the last period, as if it had never ended."""
+        """Reopen the last membership period, as if it had never ended."""
         period = self.periods[-1]
         if period.ended:
             self.settled.append(SettledEnding(period.ended, EndingOutcome.ANNULLED, at.now))
@@ -276,11 +286,11 @@ class Member:
     def appoint(
         self, mandate_id: str, appointment: Appointment, now: datetime, by: Subject | None = None
     ) -> tuple[Fact, ...]:
-        """Give a mandate in the running period. It is valid from now at the earliest.
+        """Grant a mandate to a representative in the current membership period. The mandate cannot be backdated.
 
-        A new legal representative replaces the former one when the mandate begins. ``by`` is the
-        representative who appoints, None outside the unit. Raises NotMember,
-        NotTheLegalRepresentative or the refusals of ``APPOINTMENT_RULES``.
+        A new legal representative replaces the previous one when the mandate begins. ``by`` is the appointing
+        representative, or None if the appointment does not come from the unit. Raises ``NotMember``,
+        ``NotTheLegalRepresentative`` or an error from ``APPOINTMENT_RULES``.
         """
         period = self.running(now)
         asked = replace(appointment, valid_from=max(appointment.valid_from, now))
@@ -298,22 +308,23 @@ class Member:
     def claim(
         self, mandate_id: str, subject: Subject, name: str, now: datetime
     ) -> tuple[Fact, ...]:
-        """Make the person who redeemed a claim code the legal representative."""
+        """Appoint the person who redeemed a claim code (a one-time access code) as the unit's legal representative."""
         kind, scopes = MandateKind.LEGAL_REPRESENTATIVE, frozenset({Scope.ALL})
         return self.appoint(mandate_id, Appointment(kind, subject, name, scopes, now), now)
 
     def remove(self, mandate_id: str, now: datetime, by: Subject | None = None) -> tuple[Fact, ...]:
-        """End a mandate of the running period at once. Earlier acts under it stay valid.
+        """End a mandate of the current membership period immediately. Actions already taken under it remain valid.
 
-        Raises NotMember, MandateUnknown, NotTheLegalRepresentative or the refusals of
-        ``REMOVAL_RULES``.
+        Raises ``NotMember``, ``MandateUnknown``, ``NotTheLegalRepresentative`` or an error from ``REMOVAL_RULES``.
         """
         mandate = self.removable(mandate_id, now, by)
         self.version += 1
         return (_end_mandate(mandate, now),)
 
     def removable(self, mandate_id: str, now: datetime, by: Subject | None) -> Mandate:
-        """The mandate that ``remove`` would end. Raises its refusals."""
+        """Return the mandate with this id if ``by`` can remove it now. Otherwise, raise the error that ``remove`` would
+        raise.
+        """
         period = self.running(now)
         held = [mandate for mandate in self.mandates if mandate.period_id == period.id]
         for mandate in held:
@@ -325,7 +336,10 @@ class Member:
         raise MandateUnknown
 
     def _ending_in_effect(self, now: datetime) -> AnnouncedEnding | None:
-        """The ending that has taken effect, recorded or not. None if the unit is a member or never was one."""
+        """Return the termination that has ended the membership by ``now``, even if it has not been recorded yet.
+
+        Returns None if the unit is still a member or never was one.
+        """
         if self.current is None:
             return self.periods[-1].ended if self.periods else None
         due = [e for e in self.pending if e.effective_at <= now and not e.is_unconfirmed]

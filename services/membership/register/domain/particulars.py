@@ -1,4 +1,4 @@
-"""The particulars of a member: the rules for each field, and their history."""
+"""A member's details ("particulars"): validation of each field, and the history of changes."""
 
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -21,23 +21,27 @@ from shared.kernel.text import clean_text, normal_form
 _TELEPHONE = re.compile(
     r"[+(]?[0-9][0-9 ()./,;、-]{3,38}( ?(转|分机|ext\.?|x|#|\*) ?[0-9]{1,6})?", re.IGNORECASE
 )
-"""One number or two, and perhaps an extension."""
+"""Pattern for one or two phone numbers with an optional extension."""
 
 
 CAN_LACK = ("sectors", "legal_representative", "contact_email")
-"""An office's list need not have these. They are empty until somebody enters them, and cannot be emptied again."""
+"""The fields that an imported member list may omit. They stay empty until filled in, and cannot be cleared
+afterwards.
+"""
 
 _DASHES = re.compile("[\u2010-\u2015]")
 
 
 def check_name(field: str, text: str) -> Iterator[Problem]:
-    """The problems of ``text`` as a name or as another line of text that is shown or exported."""
+    """Yield the validation errors of ``text`` as a name, or as any other single-line text that is displayed or
+    exported.
+    """
     for error in problems_of_name(text):
         yield Problem(field, error)
 
 
 def check_email(field: str, text: str) -> Iterator[Problem]:
-    """The problems of ``text`` as an email address."""
+    """Yield the validation errors of ``text`` as an e-mail address."""
     address = address_in(text)
     if not address:
         yield Problem(field, "missing")
@@ -46,24 +50,25 @@ def check_email(field: str, text: str) -> Iterator[Problem]:
 
 
 def number_in(text: str) -> str:
-    """A telephone number as it is stored: with ASCII digits and simple dashes."""
+    """Normalize a phone number for storage, using ASCII digits and hyphens."""
     plain = normal_form("NFKC", clean_text(text)).strip()
     return _DASHES.sub("-", plain)
 
 
 def check_phone(field: str, text: str) -> Iterator[Problem]:
-    """The problems of ``text`` as a telephone number."""
+    """Yield the validation errors of ``text`` as a phone number."""
     if not _TELEPHONE.fullmatch(number_in(text)):
         yield Problem(field, "not a telephone number")
 
 
 @dataclass(frozen=True, slots=True)
 class Particulars:
-    """What the register says about a unit besides its identifier. Use ``checked`` to create one from input.
+    """A unit's details in the register, other than its identifier. Use ``checked`` to create an instance from user
+    input.
 
-    ``sectors``: the sorted keys of its sectors of the industry (Art. 2), as listed in the rulebook.
-    ``group``: the disclosed affiliation; affiliated units are separate members. ``unreachable``: a
-    remark without effect on the membership.
+    - ``sectors``: the sorted keys of the unit's industry sectors (Art. 2), as listed in the rulebook.
+    - ``group``: the corporate group that the unit has disclosed. Affiliated units are separate members.
+    - ``unreachable``: an informational flag, which has no effect on the membership.
     """
 
     legal_name_zh: str
@@ -89,7 +94,10 @@ class Particulars:
         unreachable: bool = False,
         may_lack: Collection[str] = (),
     ) -> "Particulars":
-        """Check the fields and normalise them. Raises ParticularsNotValid with all problems."""
+        """Validate and normalize a unit's details. Raises ``ParticularsNotValid``, listing all errors.
+
+        The fields named in ``may_lack`` are allowed to be empty.
+        """
         sectors = tuple(sectors)
         problems = [
             *check_name("legal_name_zh", legal_name_zh),
@@ -117,10 +125,11 @@ class Particulars:
 
 @dataclass(frozen=True, slots=True)
 class ParticularsRow:
-    """Particulars that are valid from ``valid_from`` on, entered with register version ``entered_version``.
+    """One version of a unit's details, valid from ``valid_from`` and recorded in register version ``entered_version``.
 
-    ``is_pending``: True until the day ``valid_from``, if that was in the future. A plan that was replaced or called off before
-    its day stays pending for ever. ``by_registrar``: False for a change that the unit has made, or of which that is not known.
+    - ``is_pending``: True for a scheduled change until its date arrives. A change that was replaced or called off
+      before its date stays pending permanently.
+    - ``by_registrar``: False if the unit made the change itself, or if the author is unknown.
     """
 
     valid_from: date
@@ -131,7 +140,9 @@ class ParticularsRow:
 
 
 def row_of(day: date, history: Sequence[ParticularsRow]) -> ParticularsRow:
-    """The row that is valid on ``day``; for a day before the first row, the first row."""
+    """Return the version of a unit's details that is valid on ``day``, or the first version if ``day`` precedes them
+    all.
+    """
     valid = [row for row in history if row.valid_from <= day]
     if not valid:
         return min(history, key=_validity)
@@ -145,11 +156,11 @@ FIELDS: Mapping[str, Sequence[str]] = {
     "legal_representative": ("legal_representative",),
     "contact": ("contact_email", "contact_phone"),
 }
-"""What a unit is told when somebody else changes it, and the fields that it means."""
+"""Maps each category of change that a unit is notified about to the fields that it covers."""
 
 
 def differences(before: Particulars, after: Particulars) -> list[str]:
-    """The keys of ``FIELDS`` whose values differ."""
+    """Return the categories (keys of ``CHANGE_CATEGORIES``) in which two versions of a unit's details differ."""
     return [
         what
         for what, names in FIELDS.items()
@@ -166,10 +177,11 @@ def changed(
     register_version: int,
     by_registrar: bool = False,
 ) -> list[ParticularsRow]:
-    """The new history, in which ``changes`` replace the named fields from ``valid_from`` on.
+    """Return a new history of a unit's details, with ``changes`` applied from ``valid_from``. It is sorted oldest
+    first.
 
-    Later rows get the new value of a field until one has changed that field itself. The first row is the earliest.
-    Raises ParticularsBackDated, NothingChanged or ParticularsNotValid.
+    A field's new value carries forward into later rows, up to the first row that itself changed that field. Raises
+    ``ParticularsBackDated``, ``NothingChanged`` or ``ParticularsNotValid``.
     """
     in_order = sorted(history, key=_validity)
     if valid_from < in_order[0].valid_from:
@@ -197,9 +209,10 @@ def changed(
 def begun_anew(
     history: Sequence[ParticularsRow], row: ParticularsRow, left_on: date | None
 ) -> list[ParticularsRow]:
-    """The history of a unit that joins with the particulars in ``row``. ``left_on``: the end of its last membership.
+    """Return the history of a unit's details with ``row`` appended as the details with which the unit joins.
 
-    Plans end with a membership. They get the day of ``row``, which replaces them, so that they never become valid.
+    ``left_on`` is the date on which its previous membership ended, if any. Changes scheduled for after that date lapse
+    with the membership: they are moved to the date of ``row``, which replaces them, so they never take effect.
     """
     return [
         *(
@@ -213,9 +226,10 @@ def begun_anew(
 def in_effect(
     history: Sequence[ParticularsRow], left_on: date | None = None
 ) -> Iterator[ParticularsRow]:
-    """The rows of ``history``, in the order of its days, that became valid or will. ``left_on``: when the unit left.
+    """Yield the versions of a unit's details that have taken effect or will do so. ``history`` must be sorted by date.
 
-    Plans have no effect if they were replaced before their day, or if the unit left before it.
+    A scheduled change is skipped if it was replaced before its date, or if the unit left (``left_on``) before that
+    date.
     """
     for row, later in zip_longest(history, history[1:]):
         is_replaced = row.is_pending and later is not None and later.valid_from == row.valid_from
@@ -231,7 +245,10 @@ def handed_over(
     today: date,
     register_version: int,
 ) -> list[ParticularsRow] | None:
-    """The new history after ``mandate`` was given. None unless it is that of a legal representative with another name."""
+    """Return a new history of a unit's details that names the holder of ``mandate`` as the legal representative.
+
+    Returns None if ``mandate`` is not a legal representative's, or if the name is unchanged.
+    """
     known = row_of(valid_from, history).particulars.legal_representative
     if mandate.kind is not MandateKind.LEGAL_REPRESENTATIVE or mandate.name == known:
         return None

@@ -1,4 +1,4 @@
-"""Membership periods and the endings announced for them."""
+"""Membership periods and their terminations ("endings")."""
 
 from dataclasses import dataclass
 from datetime import date, datetime
@@ -10,7 +10,7 @@ from shared.kernel.terms import civil_day, start_of
 
 
 class Ending(StrEnum):
-    """How a membership ends. The public register shows only that a unit ceased."""
+    """The way in which a membership ends. The public register shows only that it ended."""
 
     WITHDRAWN = "withdrawn"
     CANCELLED = "cancelled"
@@ -19,11 +19,14 @@ class Ending(StrEnum):
 
 
 BY_REGISTRAR = (Ending.MERGED, Ending.DISSOLVED)
-"""The endings that only a registrar enters. A registrar also enters a withdrawal that a unit declared in writing."""
+"""The kinds of termination that only a registrar can record.
+
+A registrar also records a withdrawal that a unit has declared in writing.
+"""
 
 
 class AccessionBasis(StrEnum):
-    """Why a membership period opened or was reinstated."""
+    """The reason why a membership period was opened or reinstated."""
 
     APPLICATION = "application"
     FOUNDING = "founding"
@@ -33,14 +36,14 @@ class AccessionBasis(StrEnum):
 
 
 class AnnulmentOutcome(StrEnum):
-    """What follows from an annulment: the unit never ceased, or is a member again from a given day (Art. 23)."""
+    """The result of annulling a cancellation: the membership never ended, or it resumes on a given date (Art. 23)."""
 
     NEVER_CEASED = "never_ceased"
     READMITTED = "readmitted"
 
 
 class EndingOutcome(StrEnum):
-    """Why an announced ending has no effect."""
+    """The reason why an announced termination of a membership has no effect."""
 
     RETRACTED = "retracted"
     REPLACED = "replaced"
@@ -51,7 +54,9 @@ class EndingOutcome(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Moment:
-    """When something happens: the instant (with time zone), the organ's time zone, and the next register version."""
+    """The context of a register change: the current time (aware), the association's time zone and the next register
+    version.
+    """
 
     now: datetime
     zone: ZoneInfo
@@ -59,13 +64,15 @@ class Moment:
 
     @property
     def today(self) -> date:
-        """The day in the organ's time zone."""
+        """The current date in the association's time zone."""
         return civil_day(self.now, self.zone)
 
 
 @dataclass(frozen=True, slots=True)
 class Cancellation:
-    """A decision in a case that ends a membership at ``effective_at``. ``deciders`` took part in it."""
+    """A decision in a violation case to cancel a membership at ``effective_at``. ``deciders`` took part in the
+    decision.
+    """
 
     case_id: str
     decision_number: str
@@ -75,9 +82,9 @@ class Cancellation:
 
 @dataclass(frozen=True, slots=True)
 class Annulment:
-    """The annulment of the cancellation decided in a case (Art. 23).
+    """The annulment of a violation case's decision to cancel a membership (Art. 23).
 
-    ``readmitted_from``: the first day of the new membership, for the outcome ``readmitted``.
+    ``readmitted_from`` is the first day of the new membership if the outcome is ``readmitted``.
     """
 
     case_id: str
@@ -87,7 +94,7 @@ class Annulment:
 
 @dataclass(frozen=True, slots=True)
 class Objection:
-    """What a unit says against an ending that a registrar entered."""
+    """A unit's objection to a termination of membership that a registrar recorded."""
 
     member_id: str
     reasons: str
@@ -95,7 +102,7 @@ class Objection:
 
 @dataclass(frozen=True, slots=True)
 class Reversal:
-    """A registrar wants to put right an ending that took effect by mistake."""
+    """A registrar's request to reverse a termination of membership that took effect by mistake."""
 
     evidence: str
     entered_by: Subject
@@ -103,10 +110,10 @@ class Reversal:
 
 @dataclass(frozen=True, slots=True)
 class Correction:
-    """What a registrar wants to put right in the entry of a member. None: that is right already.
+    """A registrar's request to correct a member's identifier or joining date. Fields that are None remain unchanged.
 
-    ``identifier_confirmed``: the code is on the certificate, even if its check digit is wrong.
-    ``exchanged_with``: the member that has ``identifier``, and gets the one of this unit.
+    - ``identifier_confirmed``: the identifier matches the unit's certificate, even if its check digit is wrong.
+    - ``exchanged_with``: the id of the member that currently has ``identifier``. The two units swap identifiers.
     """
 
     evidence: str
@@ -119,15 +126,18 @@ class Correction:
 
 @dataclass(frozen=True, slots=True)
 class AnnouncedEnding:
-    """An ending that takes effect at ``effective_at``, on the day ``effective_on``.
+    """A termination of a membership, which takes effect at the time ``effective_at``, on the date ``effective_on``.
 
-    Only a cancellation has ``case_id``, ``decision_number`` and ``deciders``, the persons who took
-    part in the decision. Only a merger has ``successor_id``, the member into which the unit merges.
-    Only a dissolution has ``dissolved_on``, the day on which the unit ceased to exist. ``evidence``
-    is the reference of the official act behind a merger or a dissolution.
+    Some fields apply only to certain kinds:
 
-    A registrar entered the merger or dissolution (``entered_by``), and another one confirmed it. Each unit concerned can
-    object once, which takes the confirmation back. ``reasons``: why it was confirmed all the same.
+    - Cancellation: ``case_id``, ``decision_number`` and ``deciders``, the people who took part in the decision.
+    - Merger: ``successor_id``, the member into which the unit merges.
+    - Dissolution: ``dissolved_on``, the date on which the unit ceased to exist.
+    - Merger or dissolution: ``evidence``, a reference to the official document behind it.
+
+    One registrar records a merger or dissolution (``entered_by``) and another confirms it. Each affected unit can
+    object once, which revokes the confirmation. ``reasons`` explains why the termination was confirmed despite an
+    objection.
     """
 
     id: str
@@ -149,23 +159,30 @@ class AnnouncedEnding:
 
     @property
     def is_by_registrar(self) -> bool:
-        """True if a registrar entered it. The first release did not record who."""
+        """Whether a registrar recorded the termination.
+
+        The kind is checked too, because the first release did not store ``entered_by``.
+        """
         return self.entered_by is not None or self.kind in BY_REGISTRAR
 
     @property
     def is_unconfirmed(self) -> bool:
-        """True if the ending has no effect before a registrar confirms it."""
+        """Whether the termination still needs a registrar's confirmation before it can take effect."""
         return self.confirmed_by is None and bool(self.entered_by or self.objections)
 
     @classmethod
     def from_day(cls, id: str, kind: Ending, on: date, at: Moment) -> "AnnouncedEnding":
-        """An ending on the day ``on``: at once if that is today, otherwise at 00:00."""
+        """Create a termination that takes effect on the date ``on``: immediately if that is today, otherwise at
+        00:00.
+        """
         effective_at = at.now if on == at.today else start_of(on, at.zone)
         return cls(id, kind, effective_at, on, at.now)
 
     @classmethod
     def by_decision(cls, id: str, cancellation: Cancellation, at: Moment) -> "AnnouncedEnding":
-        """A cancellation. It takes effect at the instant given in the decision, but not before now."""
+        """Create the termination for a cancellation decision. It takes effect at the decided time, but not before
+        now.
+        """
         effective_at = max(cancellation.effective_at, at.now)
         return cls(
             id,
@@ -181,10 +198,9 @@ class AnnouncedEnding:
 
 @dataclass(frozen=True, slots=True)
 class SettledEnding:
-    """An ending that has no effect, and why.
+    """An announced termination of a membership that has no effect, with the reason in ``outcome``.
 
-    If another ending took effect first (outcome ``moot``), ``ended_by`` and ``ended_on`` describe
-    that one.
+    If another termination took effect first (outcome ``moot``), ``ended_by`` and ``ended_on`` give its kind and date.
     """
 
     ending: AnnouncedEnding
@@ -196,10 +212,11 @@ class SettledEnding:
 
 @dataclass(slots=True)
 class Period:
-    """A membership period, from ``opened_at`` until the ending ``ended`` takes effect.
+    """A membership period, which lasts from ``opened_at`` until the termination ``ended`` takes effect.
 
-    ``is_joined``: its cancellation was annulled after the unit had joined again, so the next period has taken over its days. It
-    remains, without any day, because its mandates refer to it and must not revive.
+    ``is_joined`` is True if the period was merged into the next one, because its cancellation was annulled after the
+    unit had rejoined. The period then covers no dates, but is retained because its mandates refer to it and must not
+    become valid again.
     """
 
     id: str
@@ -214,5 +231,5 @@ class Period:
 
     @property
     def is_running(self) -> bool:
-        """True if no ending is recorded."""
+        """Whether the period is still active, meaning that no termination is recorded for it."""
         return self.ended is None

@@ -1,4 +1,4 @@
-"""Rules of the register: opening a period, annulling a cancellation, identifiers, and registrars' conflicts of interest."""
+"""Register rules for opening a membership period, annulling a cancellation, identifiers and conflicts of interest."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -21,7 +21,9 @@ from shared.kernel.pending import OfficerIsConcerned
 
 
 class MembershipStatus(StrEnum):
-    """Whether a unit is a member now. The status follows from its membership periods."""
+    """Whether a unit is a current member (`member`) or a former one (`ceased`), as derived from its membership
+    periods.
+    """
 
     MEMBER = "member"
     CEASED = "ceased"
@@ -29,7 +31,7 @@ class MembershipStatus(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Opening:
-    """What ``OPENING_RULES`` check: a period that would begin on ``day``, and the ``earlier`` ones."""
+    """The input to ``OPENING_RULES``: the start date of a new membership period, and the unit's ``earlier`` periods."""
 
     earlier: Sequence[Period]
     day: date
@@ -37,19 +39,19 @@ class Opening:
 
 
 def no_period_is_running(opening: Opening) -> None:
-    """Raises AlreadyMember if a period is running."""
+    """Raise ``AlreadyMember`` if the unit has an active membership period."""
     if opening.earlier and opening.earlier[-1].is_running:
         raise AlreadyMember
 
 
 def check_day_has_come(opening: Opening) -> None:
-    """Raises DayInTheFuture if the period would begin after today."""
+    """Raise ``DayInTheFuture`` if the new membership period would begin after today."""
     if opening.day > opening.today:
         raise DayInTheFuture(latest_on=opening.today.isoformat())
 
 
 def check_follows_last_ending(opening: Opening) -> None:
-    """Raises PeriodsWouldOverlap if the period would begin before the last one ended."""
+    """Raise ``PeriodsWouldOverlap`` if the new membership period would begin before the previous one ended."""
     last = opening.earlier[-1].ended if opening.earlier else None
     if last and opening.day < last.effective_on:
         raise PeriodsWouldOverlap(earliest_on=last.effective_on.isoformat())
@@ -59,25 +61,25 @@ OPENING_RULES = (no_period_is_running, check_day_has_come, check_follows_last_en
 
 
 def check_case_ended_a_period(annulment: Annulment, periods: Sequence[Period]) -> None:
-    """Raises CaseEndedNoPeriod if the case ended no period."""
+    """Raise ``CaseEndedNoPeriod`` unless the annulment's case ended one of the unit's membership periods."""
     if not any(_was_ended_by(annulment, period) for period in periods):
         raise CaseEndedNoPeriod
 
 
 def check_unit_has_left(_annulment: Annulment, periods: Sequence[Period]) -> None:
-    """Raises AlreadyMember if the unit is a member again."""
+    """Raise ``AlreadyMember`` if the unit has become a member again."""
     if periods[-1].is_running:
         raise AlreadyMember
 
 
 def check_unit_has_not_left_again(annulment: Annulment, periods: Sequence[Period]) -> None:
-    """Raises LeftAgainSince if the unit returned after the cancellation and left again."""
+    """Raise ``LeftAgainSince`` if the unit rejoined after the cancellation and then left again."""
     if not _was_ended_by(annulment, periods[-1]):
         raise LeftAgainSince
 
 
 def a_readmission_names_its_day(annulment: Annulment, _periods: Sequence[Period]) -> None:
-    """Raises ReadmissionDayMissing if a readmission has no day."""
+    """Raise ``ReadmissionDayMissing`` if the annulment readmits the unit but gives no date."""
     if annulment.outcome is AnnulmentOutcome.READMITTED and annulment.readmitted_from is None:
         raise ReadmissionDayMissing
 
@@ -95,9 +97,10 @@ def _was_ended_by(annulment: Annulment, period: Period) -> bool:
 
 
 def checked_identifier(text: str, *pointers: str, is_confirmed: bool = False) -> str:
-    """The identifier in its normal form. ``pointers``: its place in a request. Raises IdentifierNotValid.
+    """Validate a unified social credit code and return it in normalized form. Raises ``IdentifierNotValid``.
 
-    Some certificates show a code whose check digit is wrong. It counts if a registrar has confirmed it (``is_confirmed``).
+    ``pointers`` give the field's location in the request, for the error. Some certificates show a code with a wrong
+    check digit, which is accepted if a registrar has confirmed it (``is_confirmed``).
     """
     number = normalised(text)
     reason = identifier_error(number)
@@ -109,7 +112,10 @@ def checked_identifier(text: str, *pointers: str, is_confirmed: bool = False) ->
 def withheld_from_concerned(
     action: str, allowed: Sequence[str], withheld: Withheld, *, is_concerned: bool
 ) -> tuple[list[str], Withheld]:
-    """What a registrar can do, and what another one must, if ``action`` is the second one's."""
+    """Withhold the approval ``action`` from a registrar who has a conflict of interest (``is_concerned``).
+
+    Returns the updated tuple of (allowed actions, withheld actions).
+    """
     if is_concerned and action in allowed:
         return [a for a in allowed if a != action], {**withheld, action: OfficerIsConcerned()}
     return list(allowed), withheld

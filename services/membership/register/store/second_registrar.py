@@ -1,4 +1,7 @@
-"""Corrections, ended mandates, endings and claim codes that wait for a second registrar, and who has an interest in them."""
+"""SQL queries for register entries that are pending a second registrar's approval, and for conflicts of interest.
+
+The entries are corrections, mandate revocations, terminations and claim codes.
+"""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -10,7 +13,10 @@ from shared.kernel.actor import Subject
 
 
 async def interests_of(db: Reader, officer: Subject) -> frozenset[str]:
-    """The units of which an officer holds any mandate, will hold one, or held one when they left."""
+    """Return the ids of the units for which an officer has a conflict of interest.
+
+    These are the units for which the officer holds a mandate, will hold one, or held one when the unit left.
+    """
     rows = await db.rows(
         """
         SELECT m.member_id FROM mandates m JOIN periods p ON p.id = m.period_id
@@ -24,7 +30,7 @@ async def interests_of(db: Reader, officer: Subject) -> frozenset[str]:
 
 
 async def units_of_unreleased(db: Reader, batch_id: str) -> list[str]:
-    """The units for which a batch has a claim code that waits for its release."""
+    """Return the ids of the units whose claim codes in this batch still await a second registrar's approval."""
     rows = await db.rows(
         "SELECT member_id FROM claim_codes WHERE batch_id = :batch_id AND released_by IS NULL AND superseded_at IS NULL",
         batch_id=batch_id,
@@ -33,7 +39,9 @@ async def units_of_unreleased(db: Reader, batch_id: str) -> list[str]:
 
 
 async def batches_about(db: Reader, units: Sequence[str]) -> frozenset[str]:
-    """The batches that have a claim code for one of these units, which waits for its release."""
+    """Return the ids of the batches with a claim code for one of ``units`` that still awaits a second registrar's
+    approval.
+    """
     rows = await db.rows(
         "SELECT batch_id FROM claim_codes WHERE member_id = ANY(:units) AND released_by IS NULL AND superseded_at IS NULL",
         units=list(units),
@@ -43,7 +51,7 @@ async def batches_about(db: Reader, units: Sequence[str]) -> frozenset[str]:
 
 @dataclass(frozen=True, slots=True)
 class WaitingEntry:
-    """An entry that waits for a second registrar. ``units``: those that it concerns."""
+    """A register entry that is pending a second registrar's approval. ``units`` holds the ids of the affected units."""
 
     path: str
     since: datetime
@@ -54,9 +62,10 @@ class WaitingEntry:
 
 
 async def waiting_entries(db: Reader) -> list[WaitingEntry]:
-    """All that waits: its ``path``, ``since`` when, the ``units`` concerned, and the names of the first, unless there are many.
+    """Return all register entries that are pending a second registrar's approval.
 
-    ``entered_by`` is a subject as text.
+    Each has its API ``path``, the time ``since`` which it has been pending, the affected ``units``, and its author's
+    subject as text (``entered_by``). The names are those of the first unit, or None for a batch of several claim codes.
     """
     return from_rows(
         WaitingEntry,
