@@ -1,1 +1,1 @@
-"""The events that services exchange, as Pydantic models. No I/O."""
+"""Pydantic models of the events that the services exchange. This package does no I/O."""

@@ -1,4 +1,4 @@
-"""Generates the AsyncAPI 3.1 document of all events from the catalogue."""
+"""Generation of the AsyncAPI 3.1 document from the event catalog."""
 
 import inspect
 from collections.abc import Mapping
@@ -35,10 +35,10 @@ _DESCRIPTION = (
 def asyncapi(
     catalog: Mapping[str, CatalogEntry], version: str, examples: Mapping[str, Mapping[str, Any]]
 ) -> dict[str, Any]:
-    """Generate the document for release ``version``. ``examples`` are envelopes by event type.
+    """Generate the AsyncAPI document for release ``version``.
 
-    Each event type has one channel, an operation for its publisher (``announce.<type>``) and one for each consumer
-    (``<service>.hear.<type>``).
+    ``examples`` maps each event type to an example envelope. Each event type has one channel, one operation for its
+    publisher (``announce.<type>``) and one for each consumer (``<service>.hear.<type>``).
     """
     models: list[type[BaseModel]] = [Envelope, *(entry.event for entry in catalog.values())]
     refs, schemas = models_json_schema(
@@ -74,7 +74,7 @@ def asyncapi(
 
 
 def meaning(entry: CatalogEntry) -> str:
-    """The description of an event: the docstring of its class."""
+    """Return the description of an event type, which is the docstring of its class."""
     return inspect.cleandoc(entry.event.__doc__ or "")
 
 

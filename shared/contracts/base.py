@@ -1,6 +1,6 @@
-"""The base classes of events, and their envelope in CloudEvents 1.0 (structured JSON).
+"""Base classes for events, and the CloudEvents 1.0 envelope (structured JSON).
 
-The ``type`` of an event is also its routing key, its webhook type and its key in the catalogue.
+An event's ``type`` is also its routing key, its webhook type and its key in the event catalog.
 """
 
 from collections.abc import Sequence
@@ -19,13 +19,13 @@ UNITS_IN_AN_EVENT = 4_000
 MemberId = Annotated[str, StringConstraints(pattern=r"^mem_[0-9a-f]{32}$")]
 Digest = Annotated[str, StringConstraints(pattern=r"^[0-9a-f]{64}$")]
 SectorKey = Annotated[str, StringConstraints(pattern=r"^[a-z][a-z0-9_]{0,39}$")]
-"""The key of a branch of the industry. The rulebook lists the valid ones."""
+"""The key of an industry sector. The rulebook lists the valid keys."""
 
 
 class Classification(StrEnum):
-    """How sensitive the data of an event is.
+    """The sensitivity level of an event's data.
 
-    Confidential and restricted events contain only ids, kinds and dates. The contact addresses of members are the exception.
+    Confidential and restricted events contain only ids, kinds and dates. Members' contact addresses are the exception.
     """
 
     PUBLIC = "public"
@@ -35,19 +35,19 @@ class Classification(StrEnum):
 
 
 class Value(BaseModel):
-    """Base class for values in events."""
+    """Base class for the immutable objects nested in event payloads."""
 
     model_config = ConfigDict(frozen=True)
 
 
 class Unit(Value):
-    """A unit that an event is addressed to."""
+    """A unit (member organization) that an event is addressed to."""
 
     member_id: MemberId
 
 
 def units_by_event(member_ids: Sequence[str], most: int = UNITS_IN_AN_EVENT) -> list[list[Unit]]:
-    """Divide members among events, ``most`` in each, so that every event fits into an envelope."""
+    """Split member ids into batches of at most ``batch_size``, so that each batch fits into one event."""
     return [
         [Unit(member_id=member_id) for member_id in member_ids[start : start + most]]
         for start in range(0, len(member_ids), most)
@@ -55,11 +55,11 @@ def units_by_event(member_ids: Sequence[str], most: int = UNITS_IN_AN_EVENT) -> 
 
 
 class Event(BaseModel):
-    """The base of all events.
+    """Base class for all events.
 
-    Declare an event as ``class MemberEnded(Event, type="membership.member.ended.v1", aggregate="member", about="member_id")``.
-    ``about`` is the field with the id of the aggregate. Consumers ignore unknown fields. ``retained`` events are never
-    deleted, so that they can be replayed to services that are installed later.
+    Declare an event as ``class MemberEnded(Event, type="membership.member.ended.v1", aggregate="member",
+    about="member_id")``. ``about`` names the field that holds the aggregate id. Consumers ignore unknown fields.
+    ``retained`` events are never deleted, so that they can be replayed to services that are installed later.
     """
 
     model_config = ConfigDict(frozen=True, extra="ignore")
@@ -86,15 +86,15 @@ class Event(BaseModel):
 
     @property
     def aggregate_id(self) -> str:
-        """The id of the aggregate. Events are numbered for each aggregate."""
+        """The id of the aggregate that the event belongs to. Sequence numbers are assigned per aggregate."""
         return str(getattr(self, self.about))
 
 
 class RegisterChange(Event):
-    """A change of the register: of a membership, its particulars or a mandate. Each change is one register version.
+    """Base class for changes to the member register: to a membership, a member's details or a mandate.
 
-    ``register_head`` is the SHA-256 of the previous head and the canonical JSON of all other fields. ``salt`` is random, so
-    that the public head cannot be used to guess data that are not public.
+    Each change creates one register version. ``register_head`` is the SHA-256 of the previous head and the canonical
+    JSON of all other fields. ``salt`` is random, so that the public head cannot be used to guess non-public data.
     """
 
     model_config = ConfigDict(frozen=True, extra="allow")
@@ -107,15 +107,15 @@ class RegisterChange(Event):
     recorded_at: AwareDatetime
 
     def head_after(self, previous_head: str) -> str:
-        """The value that ``register_head`` must have after ``previous_head``."""
+        """Compute the expected ``register_head`` of this change from the previous head of the hash chain."""
         return next_head(previous_head, self.model_dump(mode="json", exclude={"register_head"}))
 
 
 class Envelope(BaseModel):
     """The CloudEvents 1.0 envelope of an event.
 
-    ``sequence`` numbers the events of an aggregate without gaps. Only replayed events have ``follows``: the sequence number
-    of the previous event in the replay, which may leave out events.
+    ``sequence`` numbers the events of an aggregate without gaps. ``follows`` is set only on replayed events. It is the
+    sequence number of the previous event in the replay, because a replay may skip events.
     """
 
     model_config = ConfigDict(frozen=True, extra="ignore")
@@ -139,11 +139,11 @@ class Envelope(BaseModel):
 
     @property
     def publisher(self) -> str:
-        """The service that published the event."""
+        """The name of the service that published the event."""
         return self.source.removeprefix("/")
 
     def to_json(self) -> bytes:
-        """The envelope as JSON, without optional attributes that are None."""
+        """Serialize the envelope to JSON, omitting optional attributes that are None."""
         return self.model_dump_json(exclude_none=True).encode()
 
 
@@ -156,7 +156,7 @@ def envelope(
     requestid: str | None = None,
     traceparent: str | None = None,
 ) -> Envelope:
-    """Put ``event`` into an envelope."""
+    """Wrap ``event`` in a CloudEvents envelope."""
     return Envelope(
         id=id,
         source="/" + event.type.partition(".")[0],

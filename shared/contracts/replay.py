@@ -1,4 +1,4 @@
-"""The event with which a service requests a replay. Only this service receives the replayed events."""
+"""Base event for requesting a replay of missed events. Only the requesting service receives the replayed events."""
 
 from typing import Annotated
 
@@ -8,10 +8,11 @@ from shared.contracts.base import Event
 
 
 class ReplayRequested(Event):
-    """A request for a replay by the service ``asker``. Each service has its own subclass with its own event type.
+    """A request by the service ``asker`` that the service ``publisher`` resend events.
 
-    It asks for the events of the aggregate ``missing`` from ``sequence_from`` on. If ``missing`` is null, it asks for all
-    retained events of ``publisher``; with ``register_from``, only for changes of the register from this version on.
+    Each service has its own subclass with its own event type. The request covers the events of the aggregate
+    ``missing``, starting at ``sequence_from``. If ``missing`` is null, it covers all retained events of ``publisher``,
+    or, if ``register_from`` is set, only the changes to the member register from that version onward.
     """
 
     replay_id: str

@@ -1,1 +1,1 @@
-"""Plain Python that domain code may import. No I/O, no framework."""
+"""Pure Python utilities and value types that domain code may import. They use no I/O and no framework."""

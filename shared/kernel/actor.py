@@ -1,4 +1,4 @@
-"""Callers: their subject, roles and mandates."""
+"""Types that describe the caller of a request: identity, roles and mandate scopes."""
 
 from dataclasses import dataclass
 from enum import IntEnum, StrEnum
@@ -9,7 +9,7 @@ from shared.kernel.errors import NotFound
 
 
 class Role(StrEnum):
-    """The roles of callers. A token grants all except ``public``, ``applicant`` and ``representative``."""
+    """A caller's role. All roles except ``public``, ``applicant`` and ``representative`` are granted by the token."""
 
     PUBLIC = "public"
     APPLICANT = "applicant"
@@ -27,7 +27,11 @@ TOKEN_ROLES = frozenset(Role) - {Role.PUBLIC, Role.APPLICANT, Role.REPRESENTATIV
 
 
 class Former(IntEnum):
-    """Whose mandates count besides those of present members: nobody's, those of units that have left, or also earlier ones."""
+    """How far an access check also accepts the mandates (representatives' authorizations) of ended memberships.
+
+    ``NOBODY`` accepts only current members. ``LEFT`` also accepts units that have left. ``EARLIER`` additionally
+    accepts mandates from a unit's earlier memberships.
+    """
 
     NOBODY = 0
     LEFT = 1
@@ -35,7 +39,10 @@ class Former(IntEnum):
 
 
 class Scope(StrEnum):
-    """What a mandate allows. ``all`` includes the other three and the administration of the member's own data."""
+    """A permission that a mandate grants to a member's representative.
+
+    ``all`` includes the other three scopes and the management of the member's own data.
+    """
 
     VOTE = "vote"
     CASES = "cases"
@@ -44,14 +51,17 @@ class Scope(StrEnum):
 
 
 READS_ALL: Final = "reads_all"
-"""What a system has that may read its unit's matters, votes and agenda. It is no scope, so that no release lets it act."""
+"""The permission that gives a member's system read-only access to the member's matters, votes and agenda.
+
+It is deliberately not a ``Scope``, so that no release treats it as a permission to act.
+"""
 
 Grant = Scope | Literal["reads_all"]
 
 
 @dataclass(frozen=True, slots=True, order=True)
 class Subject:
-    """A person or machine, identified by the claims ``iss`` and ``sub`` of its tokens."""
+    """The identity of a person or machine, made up of the ``iss`` and ``sub`` claims of its tokens."""
 
     issuer: str
     sub: str
@@ -61,17 +71,19 @@ class Subject:
 
     @classmethod
     def parse(cls, text: str) -> "Subject":
-        """The inverse of ``str``. An issuer contains no space."""
+        """Parse the ``"<issuer> <sub>"`` format that ``str()`` produces. An issuer never contains a space."""
         issuer, _, sub = text.partition(" ")
         return cls(issuer, sub)
 
 
 @dataclass(frozen=True, slots=True)
 class Issuer:
-    """The issuer of access tokens. If it has changed, people stay who they were.
+    """The identity provider that issues access tokens, with settings that preserve identities when it changes.
 
-    ``former``: the address in their subjects. ``claim``: the claim of a token with what was ``sub`` there. ``names_addresses``:
-    True if subjects are e-mail addresses, which are in small letters. ``is_for_trials``: True if anybody can sign in as anybody.
+    - ``former``: the previous issuer URL, which stays in use in subjects.
+    - ``claim``: the token claim that holds the ``sub`` value from the previous issuer.
+    - ``names_addresses``: True if ``sub`` values are e-mail addresses, which are lowercased.
+    - ``is_for_trials``: True for a trial provider that lets anyone sign in as any user.
     """
 
     address: str
@@ -82,31 +94,39 @@ class Issuer:
 
     @property
     def known_as(self) -> str:
-        """The address in the subjects of its people."""
+        """The issuer URL used in subjects: the previous URL if there is one, otherwise the current URL."""
         return self.former or self.address
 
     def subject(self, sub: str, issuer: str | None = None) -> Subject:
-        """The subject with the claim ``sub``. ``issuer``: the address of its issuer, by default this one."""
+        """Return the normalized ``Subject`` for the claim value ``sub``.
+
+        ``issuer`` is the URL of the subject's issuer, and defaults to this issuer.
+        """
         if issuer is None or (issuer == self.address and self.claim == "sub"):
             issuer = self.known_as
         is_address = self.names_addresses and issuer == self.known_as
         return Subject(issuer, sub.lower() if is_address else sub)
 
     def address_of(self, subject: Subject) -> str | None:
-        """The e-mail address with which ``subject`` signs in here. None if it has none."""
+        """Return the e-mail address that ``subject`` signs in with at this issuer, or None if there is none."""
         is_known = self.names_addresses and subject.issuer == self.known_as
         return subject.sub if is_known and is_mail_address(subject.sub) else None
 
 
 @dataclass(frozen=True, slots=True)
 class Actor:
-    """The caller of a request. ``subject`` is None for the public.
+    """The caller of a request. ``subject`` is None for an anonymous caller.
 
-    A signed-in caller has either roles in the organ or a member that it represents, or neither. ``names_member``: False if the
-    caller represents one or several, and the request did not say for which one it acts. ``is_former``: True for a
-    representative of an earlier membership, who sees what came before its end. ``has_left``: True for a unit that only
-    ``Access.after_exit`` admits. ``only_case``: the case for which two officers have named the caller. Only the routes that show
-    such a case look it up. ``only_reads``: True for a system that ``READS_ALL`` admits.
+    A signed-in caller has staff roles, represents a member, or neither.
+
+    - ``names_member``: False if the caller represents one or more members, but the request did not say which one it is
+      made for.
+    - ``is_former``: True for a representative from an earlier membership, who may see only data from before that
+      membership ended.
+    - ``has_left``: True if the caller represents a former member and was admitted only through ``Access.after_exit``.
+    - ``only_case``: the case that two officers have appointed the caller to. Only the routes that show such a case look
+      it up.
+    - ``only_reads``: True for a system that was admitted through the read-only permission ``READS_ALL``.
     """
 
     subject: Subject | None = None
@@ -125,11 +145,11 @@ class Actor:
 
     @property
     def must_choose(self) -> bool:
-        """Whether the caller represents several members and has named none. Only public routes admit such callers."""
+        """Whether the caller represents several members and has not selected one. Only public routes allow this."""
         return self.member_id is None and not self.names_member
 
     def has(self, *roles: Role) -> bool:
-        """Whether the caller has at least one of ``roles``."""
+        """Check whether the caller has at least one of ``roles``."""
         return not self.roles.isdisjoint(roles)
 
 
@@ -137,14 +157,14 @@ PUBLIC = Actor()
 
 
 def subject_of(actor: Actor) -> Subject:
-    """The subject of a signed-in caller. Raises NotFound for the public."""
+    """Return the identity of a signed-in caller. Raise ``NotFound`` for an anonymous caller."""
     if actor.subject is None:
         raise NotFound
     return actor.subject
 
 
 def member_of(actor: Actor) -> str:
-    """The id of the member that a representative acts for. Raises NotFound for all other callers."""
+    """Return the id of the member that the caller represents. Raise ``NotFound`` if there is none."""
     if actor.member_id is None:
         raise NotFound
     return actor.member_id

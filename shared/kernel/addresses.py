@@ -1,4 +1,4 @@
-"""The format of email addresses. Request bodies, imported lists and the founding of the convention all use it."""
+"""E-mail address validation, shared by request bodies, member imports and the founding of the convention."""
 
 import re
 
@@ -8,26 +8,32 @@ MOST_CHARACTERS = 254
 MOST_BEFORE_AT = 64
 
 _ANY = r"[A-Za-z0-9_%+'&!$*=~-]"
-"""The characters before the @ that RFC 5321 allows, without those that have another meaning in a URL."""
+"""The characters that RFC 5321 allows before the @, except those with a special meaning in URLs."""
 _LABEL = r"[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?"
 
 ADDRESS = (
     rf"[A-Za-z0-9_]{_ANY}*(?:\.{_ANY}+)*"
     rf"@(?:{_LABEL}\.)+[A-Za-z](?:[A-Za-z0-9-]{{0,61}}[A-Za-z0-9])"
 )
-"""A regular expression without anchors. An address cannot be read as a spreadsheet formula, and its domain has a dot.
-International domain names must be in their ASCII form (``xn--``)."""
+"""An unanchored regular expression that matches an e-mail address.
+
+A matching address cannot be read as a spreadsheet formula, and its domain contains a dot. Internationalized domain
+names must be in their ASCII form (``xn--``).
+"""
 
 _WHOLE = re.compile(ADDRESS)
 
 
 def address_in(text: str) -> str:
-    """``text`` without spaces around it and invisible characters, and with ASCII letters instead of full-width ones."""
+    """Normalize a typed or pasted e-mail address.
+
+    Surrounding spaces and invisible characters are removed, and full-width characters are converted to ASCII.
+    """
     return normal_form("NFKC", clean_text(text)).strip()
 
 
 def is_mail_address(text: str) -> bool:
-    """Whether ``text`` is a valid address: it matches ``ADDRESS`` and the length limits of RFC 5321."""
+    """Check whether ``text`` is a valid e-mail address within the length limits of RFC 5321."""
     return (
         len(text) <= MOST_CHARACTERS
         and len(text.partition("@")[0]) <= MOST_BEFORE_AT

@@ -1,4 +1,4 @@
-"""The agenda: what falls due next, whom it binds, and what the service does by itself when nobody acts."""
+"""Types for the agenda, which lists upcoming deadlines, who must meet them, and what happens when they pass."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass, field
@@ -10,17 +10,21 @@ from shared.kernel.rulebook import Basis
 LONG_AGO = datetime.min.replace(tzinfo=UTC)
 
 WAITING = "waiting"
-"""In ``then``: the last day is over, and the duty stays until it is done."""
+"""The value of ``Due.then`` for an overdue task, which stays on the agenda until it is done."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Due:
-    """A deadline that is running or will begin by itself.
+    """An agenda item: a deadline that is running or will start automatically.
 
-    ``path``: of the object concerned, below ``/v1``. ``ends_at``: the end of the last day. ``binds``: the capacities or roles that
-    must act, or can. ``is_mine``: they include the reader. ``then``: the action that the service takes at ``ends_at``, None if
-    only the chance to act is over. ``reminders``: when the service reminds those who are bound. ``withheld``: what is due, but
-    must be done by another person than the reader. ``waits_for``: who or what comes first, so that it is not the reader's turn.
+    - ``path``: the path of the related resource under ``/v1``.
+    - ``ends_at``: the end of the deadline's last day.
+    - ``binds``: the capacities (roles in a matter) or roles that must or may act.
+    - ``is_mine``: True if the caller is among them.
+    - ``then``: the action that the service takes at ``ends_at``, or None if the opportunity to act simply expires.
+    - ``reminders``: the times at which the service sends reminders to the responsible parties.
+    - ``withheld``: actions that are due, but must be taken by someone other than the caller.
+    - ``waits_for``: the party or step that comes first, if it is not the caller's turn yet.
     """
 
     path: str
@@ -38,11 +42,13 @@ class Due:
 
 @dataclass(frozen=True, slots=True)
 class Span:
-    """The part of an agenda that somebody asks for: what ends after ``after``, and not later than ``until``.
+    """The filter for an agenda query. It selects deadlines that end after ``after`` and no later than ``until``.
 
-    ``mine``: only what binds the reader. ``limit``: the first so many are enough. Those that end together stay together.
-    ``about``: only what concerns the object with this path. ``overdue``: also the duties that stay after their term, with
-    ``WAITING``. They come first and can stay for ever, so they would push the running terms off the first page of other readers.
+    - ``limit``: the number of items wanted. Items with the same end time are never split across pages.
+    - ``mine``: select only the caller's own deadlines.
+    - ``about``: select only the deadlines of the resource with this path.
+    - ``overdue``: also select overdue tasks (``WAITING``). This is optional because they sort first and can stay
+      indefinitely, so they would push running deadlines off the first page for other clients.
     """
 
     until: datetime
@@ -53,7 +59,7 @@ class Span:
     overdue: bool = False
 
     def first_of(self, found: Iterable[Due]) -> tuple[list[Due], datetime]:
-        """What is asked for, the next first, and the instant until which this is complete."""
+        """Return the first page of matching deadlines, earliest first, and the time up to which it is complete."""
         wanted = sorted(filter(self._contains, found), key=lambda due: due.ends_at)
         if len(wanted) <= self.limit:
             return wanted, self.until

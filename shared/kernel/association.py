@@ -1,4 +1,4 @@
-"""The association as people know it, and as the sender of e-mail: of notices, and of codes to sign in."""
+"""The association's public profile, and its use in the sender and signature of notification and sign-in e-mails."""
 
 from dataclasses import dataclass
 from email import policy
@@ -7,14 +7,17 @@ from email.utils import parseaddr
 from typing import NamedTuple
 
 WIDTH = 70
-"""The longest part of a header that each program leaves as it is."""
+"""Maximum length of a line in an encoded e-mail header. Mail software leaves lines of this length unchanged."""
 
 ANY_SERVER = policy.SMTP.clone(cte_type="7bit")
 
 
 @dataclass(frozen=True, slots=True)
 class Association:
-    """What the secretary has set. ``seal_sha256``: of the picture."""
+    """The association's name and contact details, as set by the secretary.
+
+    ``seal_sha256`` is the hash of the emblem image.
+    """
 
     name_zh: str | None = None
     name_en: str | None = None
@@ -25,17 +28,21 @@ class Association:
 
     @property
     def signature(self) -> list[str]:
-        """The lines under an e-mail."""
+        """The lines of the association's e-mail signature."""
         telephone = self.telephone and f"电话 Telephone: {self.telephone}"
         return list(filter(None, (self.name_zh, self.name_en, self.office_address, telephone)))
 
     def seal_url(self, public_url: str) -> str | None:
-        """The address of the picture, at which there is never another one."""
+        """Return the immutable, content-addressed URL of the association's emblem, or None if there is no emblem."""
         return self.seal_sha256 and f"{public_url}/v1/association/seals/{self.seal_sha256}"
 
 
 class Sender(NamedTuple):
-    """Who writes. ``mailbox``: as in the settings. ``public_url``: where mail programs find the seal."""
+    """The sender of outgoing e-mail.
+
+    ``mailbox`` is the From address from the settings. ``public_url`` is the base URL from which mail clients load the
+    association's emblem.
+    """
 
     mailbox: str
     association: Association = Association()
@@ -43,9 +50,9 @@ class Sender(NamedTuple):
 
 
 def from_header(sender: Sender) -> bytes:
-    """The header ``From``. The association's name replaces that of the settings.
+    """Build the ``From`` header. The association's name, if set, replaces the display name from the settings.
 
-    It is always encoded (RFC 2047), so that no quote, comma or line break in it has a meaning.
+    The name is always encoded (RFC 2047), so that quotes, commas and line breaks in it have no special meaning.
     """
     if sender.association.name_zh is None:
         return ANY_SERVER.fold_binary("From", ANY_SERVER.header_factory("From", sender.mailbox))
@@ -55,6 +62,6 @@ def from_header(sender: Sender) -> bytes:
 
 
 def signed(text: str, sender: Sender) -> str:
-    """The plain ``text`` of an e-mail with the association's signature, if it has one."""
+    """Append the association's signature, if it has one, to the plain-text body of an e-mail."""
     lines = sender.association.signature
     return "\n".join([text, "-- ", *lines, ""]) if lines else text

@@ -1,4 +1,4 @@
-"""Codes that people read, dictate and type."""
+"""Formatting of codes that people have to read, dictate and type."""
 
 from shared.kernel.credit_code import normalised
 
@@ -6,6 +6,6 @@ GROUP = 4
 
 
 def in_groups(code: str) -> str:
-    """``code`` in groups of four characters. ``normalised`` reverses it."""
+    """Format ``code`` in space-separated groups of four characters. ``normalize_code`` reverses this."""
     whole = normalised(code)
     return " ".join(whole[at : at + GROUP] for at in range(0, len(whole), GROUP))

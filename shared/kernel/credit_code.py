@@ -1,4 +1,4 @@
-"""The identifier of a legal entity: the Chinese unified social credit code (GB 32100-2015)."""
+"""Validation of the Chinese unified social credit code (GB 32100-2015), which identifies a legal entity."""
 
 import re
 
@@ -8,19 +8,19 @@ from shared.kernel.names import retyped
 
 LENGTH = 18
 _FORM = re.compile(r"[0-9A-HJ-NPQRTUWXY]{2}[0-9]{6}[0-9A-HJ-NPQRTUWXY]{10}")
-"""The registering department, the kind of organisation, the region, the organisation and the check digit."""
+"""The format of a credit code: registering department, organization type, region, organization code, check digit."""
 
 _AROUND = re.compile(r"[\s'\"=‘’“”`·•・‧-]+")
-"""What people and spreadsheet programs write between the characters and around them."""
+"""Separators and quotes that people and spreadsheet programs put in and around a code."""
 
 
 def normalised(text: str) -> str:
-    """``text`` in the form in which identifiers are stored and compared: NFKC, upper case, without spaces, dashes and quotes."""
+    """Normalize a code for storage and comparison: apply NFKC, uppercase it, and remove spaces, dashes and quotes."""
     return _AROUND.sub("", retyped(text)).upper()
 
 
 def identifier_error(number: str) -> str | None:
-    """The reason why ``number`` (normalised) is not a valid identifier. None if it is valid."""
+    """Return the reason why the normalized ``number`` is not a valid credit code, or None if it is valid."""
     if not number:
         return "missing"
     if len(number) != LENGTH:

@@ -1,4 +1,4 @@
-"""What a spreadsheet program would run. Names cannot begin with it, and exported cells are guarded against it."""
+"""Protection against spreadsheet formula injection, used to validate names and to escape exported cells."""
 
 FORMULA_STARTS = frozenset("=+-@\t\r\n＝＋－＠")
-"""A spreadsheet program reads a text that begins with one of these characters as a formula."""
+"""The characters that make a spreadsheet program treat a cell as a formula if the cell starts with one of them."""

@@ -1,4 +1,4 @@
-"""Reads headers of HTTP in every spelling that RFC 9110 allows: in any case, with parameters, with further spaces."""
+"""HTTP header parsing that accepts every form RFC 9110 allows: any letter case, parameters and extra whitespace."""
 
 import re
 from collections.abc import Sequence
@@ -8,27 +8,27 @@ from ipaddress import IPv6Address, ip_address
 JSON = "application/json"
 
 _SENT_BY_DEFAULT = "text/plain"
-"""Some HTTP libraries send ``text/plain, */*`` with every request, so naming this type shows no preference."""
+"""A media type that does not count as a preference, because some HTTP clients always send ``text/plain, */*``."""
 
 _QUOTED = re.compile(r'"(?:[^"\\]|\\.)*+"?')
-_WEIGHT = re.compile(r"0?\.[0-9]+|1(?:\.0*)?")  # Java leaves out the zero
+_WEIGHT = re.compile(r"0?\.[0-9]+|1(?:\.0*)?")  # Java omits the leading zero
 
 
 def media_type_in(header: str | None) -> str:
-    """The media type without its parameters, in lower case. Empty if there is none."""
+    """Return the header's media type in lowercase and without parameters, or an empty string if there is none."""
     return (header or "").partition(";")[0].strip().lower()
 
 
 def preferred(accept: str | None, offered: Sequence[str]) -> str | None:
-    """The media type to which ``Accept`` gives the highest weight. None if it refuses all that are ``offered``.
+    """Return the ``offered`` media type that the ``Accept`` header ranks highest, or None if it accepts none of them.
 
-    At equal weight, a type that the header names beats one that only matches a wildcard. After that, the earlier offer wins.
+    If weights are equal, an explicitly named type wins over a wildcard match. Remaining ties go to the earlier offer.
     """
     ranges = _QUOTED.sub("", accept or "").strip() or "*/*"
     weights = {media_type_in(one): _weight_of(one) for one in reversed(ranges.split(","))}
 
     def weight(kind: str) -> float:
-        names = (kind, f"{kind.partition('/')[0]}/*", "*/*")  # the most specific one counts
+        names = (kind, f"{kind.partition('/')[0]}/*", "*/*")  # the most specific match wins
         return next((weights[name] for name in names if name in weights), 0)
 
     named = weights.keys() - {_SENT_BY_DEFAULT}
@@ -37,7 +37,7 @@ def preferred(accept: str | None, offered: Sequence[str]) -> str | None:
 
 
 def prefers(accept: str | None, media_type: str) -> bool:
-    """True if ``Accept`` prefers ``media_type`` to JSON."""
+    """Check whether the ``Accept`` header prefers ``media_type`` to JSON."""
     return preferred(accept, (JSON, media_type)) == media_type
 
 
@@ -50,26 +50,27 @@ def _weight_of(media_range: str) -> float:
 
 
 def allows_utf8(header: str) -> bool:
-    """True if the parameters of a media type name no other charset."""
+    """Check whether a ``Content-Type`` header specifies UTF-8 or no charset at all."""
     message = Message()
     message["Content-Type"] = header
     try:
         parameters = message.get_params([])
-    except (TypeError, ValueError):  # a parameter in numbered pieces that do not fit
+    except (TypeError, ValueError):  # malformed RFC 2231 parameter continuations
         return False
     return all(str(value).lower() == "utf-8" for name, value in parameters if name == "charset")
 
 
 def credentials_in(header: str | None, scheme: str) -> str | None:
-    """What follows ``scheme`` in ``Authorization``. None if the header has another scheme."""
+    """Return the credentials from an ``Authorization`` header, or None if the header does not use ``scheme``."""
     named, _, credentials = (header or "").partition(" ")
     return credentials.strip() if named.lower() == scheme.lower() else None
 
 
 def network_of(address: str) -> str:
-    """The address under which a visitor is counted, in one spelling. Raises ValueError.
+    """Return the normalized IP address that identifies a client for rate limiting.
 
-    Every household has many IPv6 addresses with the same first half, so the second is left out.
+    IPv6 addresses are truncated to their /64 prefix, because a single household has many addresses with the same
+    prefix. Raises ``ValueError`` if ``address`` is not an IP address.
     """
     found = ip_address(address)
     if isinstance(found, IPv6Address):

@@ -1,4 +1,4 @@
-"""Keys in settings. A setting can have several, so that one can be replaced while the others are still needed."""
+"""Parsing of secret keys in settings. A setting can hold several keys, so that keys can be rotated."""
 
 import base64
 from contextlib import suppress
@@ -7,10 +7,10 @@ KEY_BYTES = 32
 
 
 def keys_in(text: str) -> list[bytes]:
-    """The keys in a setting: 32 bytes each, in base64 or hexadecimal, separated by commas. Raises ValueError."""
+    """Parse a comma-separated list of 32-byte keys in base64 or hexadecimal. Raise ``ValueError`` if it is invalid."""
     if not text:
         return []
-    with suppress(ValueError):  # it can quote a key
+    with suppress(ValueError):  # the original message could reveal a key
         keys = [_decoded(key) for key in "".join(text.split()).split(",")]
         if all(len(key) == KEY_BYTES for key in keys):
             return keys
@@ -18,5 +18,5 @@ def keys_in(text: str) -> list[bytes]:
 
 
 def _decoded(key: str) -> bytes:
-    is_hexadecimal = len(key) == 2 * KEY_BYTES  # in base64, it has 44 characters
+    is_hexadecimal = len(key) == 2 * KEY_BYTES  # a base64 key has 44 characters
     return bytes.fromhex(key) if is_hexadecimal else base64.b64decode(key, validate=True)

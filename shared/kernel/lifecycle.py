@@ -1,4 +1,4 @@
-"""State machines, defined by transition tables."""
+"""State machines defined by transition tables."""
 
 from collections.abc import Callable, Iterable, Mapping, Set
 from enum import StrEnum
@@ -12,18 +12,21 @@ A = TypeVar("A", bound=StrEnum)
 
 
 class NotAllowedNow(Conflict):
-    """The action is not possible in the current state. Possible now: ``allowed_actions``."""
+    """This action is not possible in the current state. Possible now: ``allowed_actions``."""
 
     zh = "当前状态下不能办理此事项。目前可以办理：``allowed_actions``。"
     title = Text("当前状态下不能办理此事项", "The action is not possible in the current state")
 
 
 Withheld = Mapping[str, Refusal]
-"""Actions that would be the caller's by role and state, each with the refusal of the rule that keeps it from this person."""
+"""Actions that the caller's role and the state allow, but that a rule bars this particular person from.
+
+Each action is mapped to the error that explains why.
+"""
 
 
 def withheld_by(check: Callable[[str], object], actions: Iterable[str]) -> Withheld:
-    """Those ``actions`` that ``check`` refuses, and that somebody else can take."""
+    """Return the ``actions`` that ``check`` rejects but another person could take, each mapped to its error."""
     found = {}
     for action in actions:
         try:
@@ -35,12 +38,12 @@ def withheld_by(check: Callable[[str], object], actions: Iterable[str]) -> Withh
 
 
 class Lifecycle(Generic[S, A]):
-    """A state machine, as a table that a lawyer can check.
+    """A state machine, defined by a transition table that is simple enough for a lawyer to review.
 
-    Each row is an action: the states in which it is possible, the next state, and the capacities that may take it. Without a
-    next state, the state does not change. Without a capacity, only the service itself takes the action.
+    Each row gives an action, its source states, its target state, and the capacities (roles) that may take it. An empty
+    target leaves the state unchanged. An action without capacities is taken only by the service itself.
 
-    Raises ValueError if an action has two targets from the same state, or if a state cannot be reached.
+    Raises ``ValueError`` if an action has two targets from the same state, or if a state is unreachable.
     """
 
     def __init__(self, name: str, start: S, *rows: tuple[A, str, str, str]) -> None:
@@ -62,26 +65,26 @@ class Lifecycle(Generic[S, A]):
             raise ValueError(f"{name}: no action leads to {sorted(unreachable)}")
 
     def after(self, state: S, action: A) -> S:
-        """The state after ``action`` in ``state``. Raises NotAllowedNow."""
+        """Return the state that ``action`` leads to from ``state``, or raise ``NotAllowedNow``."""
         try:
             return self._target[state, action]
         except KeyError:
             raise NotAllowedNow(state=state.value, allowed_actions=self.allowed(state)) from None
 
     def allowed(self, state: S) -> list[str]:
-        """The actions that somebody can take in ``state``, in the order of the table."""
+        """Return the actions that users (as opposed to the service itself) can take in ``state``, in table order."""
         return self.open_to(frozenset[str]().union(*self.by.values()), state)
 
     def open_to(self, capacities: Set[str], state: S) -> list[str]:
-        """The actions that a caller with ``capacities`` can take in ``state``."""
+        """Return the actions that a caller with any of ``capacities`` can take in ``state``."""
         return [a.value for a in self._actions[state] if self.by[a] & capacities]
 
     def is_final(self, state: S) -> bool:
-        """Whether nothing can happen in ``state``."""
+        """Check whether ``state`` is final, meaning that no action is possible in it."""
         return not self._actions[state]
 
     def mermaid(self) -> str:
-        """The table as a Mermaid state diagram."""
+        """Render the transition table as a Mermaid state diagram."""
         lines = ["stateDiagram-v2", f"    [*] --> {self.start}"]
         lines += [f"    {s} --> {t}: {a}" for (s, a), t in self._target.items()]
         lines += [f"    {s} --> [*]" for s in self.states if self.is_final(s)]

@@ -1,6 +1,7 @@
-"""Tells the units in a list from what offices write around them: titles, headings, totals, notes and signatures.
+"""Heuristics that separate the data rows of an imported member list from titles, totals, notes and signatures.
 
-A row that might be a unit counts as one. Its faults are then reported, and nobody is lost unnoticed.
+A row that might describe a unit (an organization) is treated as a data row. Its validation errors are then reported, so
+no unit is dropped silently.
 """
 
 import re
@@ -13,9 +14,9 @@ from shared.kernel.list_columns import meaning_of
 from shared.kernel.names import comparable, retyped
 
 KEYS = ("legal_name_zh", "legal_name_en", "identifier", "id")
-"""The columns that say which unit a row is."""
+"""The columns that identify the unit in a row."""
 LONGEST = 500
-"""Only so many characters of a cell are looked at."""
+"""Maximum number of characters of a cell that the heuristics examine."""
 
 _CODE = r"(?=[0-9A-Z]{0,9}[0-9]{6})[0-9A-Z]{15,20}"
 _HIDES_UNIT = re.compile(rf"{_CODE}|@|mem_")
@@ -46,19 +47,19 @@ _ASIDE = re.compile(
 
 
 class Across(str):
-    """The text of a cell that is merged across three columns or more."""
+    """The text of a spreadsheet cell that is merged across three or more columns."""
 
     __slots__ = ()
 
 
 class FromAbove(str):
-    """The text of a merged cell in the rows below its first."""
+    """The text of a vertically merged cell, as repeated in the rows below its first row."""
 
     __slots__ = ()
 
 
 def names_a_unit(cells: Sequence[str]) -> bool:
-    """Whether a cell is an e-mail address or looks like an identifier, even a mistyped one."""
+    """Check whether any cell is an e-mail address or looks like a credit code, even a mistyped one."""
     return any(
         re.fullmatch(_CODE, normalised(cell)) or is_mail_address(address_in(cell))
         for cell in (cell[:LONGEST] for cell in cells)
@@ -66,7 +67,7 @@ def names_a_unit(cells: Sequence[str]) -> bool:
 
 
 def repeats(cells: Sequence[str], header: Sequence[str]) -> bool:
-    """Whether ``cells`` are the column names again, in the same order."""
+    """Check whether ``cells`` repeat the header row, with the columns in the same order."""
     pairs = [(c[:LONGEST], n[:LONGEST]) for c, n in zip(cells, header, strict=False) if c.strip()]
     return len(pairs) > 1 and all(
         comparable(cell) == comparable(name) or meaning_of(cell) == meaning_of(name) != ""
@@ -75,7 +76,10 @@ def repeats(cells: Sequence[str], header: Sequence[str]) -> bool:
 
 
 def is_no_unit(cells: Sequence[str], meanings: Sequence[str], titles: str = "") -> bool:
-    """Whether a row is beyond doubt no unit. ``meanings``: those of the columns. ``titles``: the words above the column names."""
+    """Check whether a row is certainly not a data row, but a title, total, note or similar.
+
+    ``column_keys`` gives the recognized key of each column. ``titles`` is the text above the header row.
+    """
     if names_a_unit(cells):
         return False
     row = _Row(cells, meanings)
@@ -88,9 +92,10 @@ def is_no_unit(cells: Sequence[str], meanings: Sequence[str], titles: str = "") 
 
 
 class _Row:
-    """The filled cells of a row, each by its place.
+    """The non-empty cells of a spreadsheet row, keyed by column index.
 
-    ``imported``: the places outside of ignored columns. ``keys``: those of ``KEYS``. ``words``: those that are not numbers.
+    ``imported`` holds the indexes of the cells that are not in ignored columns, ``keys`` those of the cells in
+    ``KEY_COLUMNS``, and ``words`` those of the non-numeric cells.
     """
 
     def __init__(self, cells: Sequence[str], meanings: Sequence[str]) -> None:
@@ -107,18 +112,18 @@ class _Row:
 
     @property
     def is_numbered(self) -> bool:
-        """Whether it begins with a serial number, as the rows of units do."""
+        """Whether the row starts with a serial number, as data rows do."""
         texts = self.texts
         return bool(self.imported) and len(texts) > 1 and texts[min(texts)].isdecimal()
 
     @property
     def begins_like_a_note(self) -> bool:
-        """Whether its first words are those of a total, a note or a signature."""
+        """Whether the row's first text cell looks like a total, a note or a signature."""
         return bool(self.words) and _NOTE.match(self.texts[self.words[0]]) is not None
 
     @property
     def begins_with_a_name(self) -> bool:
-        """Whether its first words are a name all the same, such as Total (China) Ltd."""
+        """Whether the row starts with an organization's name that only resembles a note, like Total (China) Ltd."""
         place, *others = self.words
         first = self.texts[place]
         if place not in self.keys or ":" in first:
@@ -131,16 +136,19 @@ class _Row:
 
     @property
     def has_another_company(self) -> bool:
-        """Whether a key other than its first words is the name of a company."""
+        """Whether an identifying column other than the row's first text cell contains a company name."""
         return any(_ends(_COMPANY, self.texts[place]) for place in self.keys - {self.words[0]})
 
     @property
     def may_hide_a_unit(self) -> bool:
-        """Whether any cell contains an identifier, an address or the name of a company."""
+        """Whether any cell contains an identifier, an e-mail address or a company name."""
         return any(_HIDES_UNIT.search(t) or _ends(_COMPANY, t) for t in self.texts.values())
 
     def is_decoration(self, place: int, titles: str) -> bool:
-        """Whether a cell is a heading, a part of the comparable ``titles``, or a lone remark."""
+        """Check whether a cell is a heading, part of the sheet's titles, or a standalone remark.
+
+        ``titles`` must be normalized with ``comparison_key``.
+        """
         text, is_key = self.texts[place], place in self.keys
         if isinstance(self._cells[place], Across) or (len(text) > 3 and comparable(text) in titles):
             return True
@@ -154,9 +162,10 @@ def _ends(ending: re.Pattern[str], text: str) -> bool:
 
 
 def in_one_line(name: str) -> str:
-    """A name that was broken over lines: Chinese is joined without a space, English with one.
+    """Join the lines of a multi-line name: without a space for Chinese, and with a space for English.
 
-    What holds several units, as after a stray quotation mark, stays as it is, and is refused.
+    Text that contains several units, as happens after a stray quotation mark, is returned unchanged and fails
+    validation later.
     """
     lines = [line.strip() for line in re.split("[\r\n\v\u2028\u2029]", name) if line.strip()]
     if len(lines) < 2 or _HIDES_UNIT.search(name) or name.count("有限公司") > 1:

@@ -1,4 +1,7 @@
-"""Faults of the association's own mailbox. They stop all e-mail, and say nothing about any recipient."""
+"""Classification of SMTP failures caused by the association's own mail account.
+
+Such failures block all outgoing e-mail and say nothing about any particular recipient.
+"""
 
 import re
 from datetime import timedelta
@@ -7,14 +10,17 @@ from enum import StrEnum
 LIMITS_END_WITHIN = timedelta(days=1)
 
 LONGEST_PAUSE_AFTER = 4
-"""While the mailbox refuses, the pauses between attempts grow only up to the one after this attempt: two hours."""
+"""The attempt number at which the retry delay stops growing (at two hours) while the sending account is failing."""
 
 REFUSED_RECIPIENTS = 5
-"""If the server refuses the content of e-mails to this many recipients, and takes none in between, the mailbox is the cause."""
+"""Number of recipients whose e-mails must be rejected for their content before the sending account is blamed.
+
+The rejections count only if the server accepts no e-mail in between.
+"""
 
 FIRST_PROBE_AFTER = timedelta(seconds=10)
 LONGEST_PROBE_PAUSE = timedelta(minutes=10)
-"""While the circuit breaker is open, the pause between two probes doubles from the first to the second value."""
+"""Maximum delay between probes while the circuit breaker is open. The delay doubles from ``FIRST_PROBE_AFTER``."""
 
 WRONG_PASSWORD = 535
 _NOT_SIGNED_IN = frozenset({530, 534, 538})
@@ -25,24 +31,34 @@ _LIMIT = re.compile(
     r"|too many (?:messages|e?-?mails)|\b(?:RP:(?:QRC|TRC)|MI:(?:SFQ|DMC))\b",
     re.IGNORECASE,
 )
-"""As Gmail, Exchange, qq.com and 163.com say it. A full mailbox of a recipient has a quota, too."""
+"""Matches the "sending limit reached" replies of Gmail, Exchange, qq.com and 163.com.
+
+The word "quota" alone is not enough, because it also appears when a recipient's mailbox is full.
+"""
 
 _LATER = re.compile(r"limit|quota|too many|tomorrow", re.IGNORECASE)
 
 
 class MailboxFault(StrEnum):
-    """``password``: it does not let us sign in. ``limit``: too much was sent. ``sender``: it refuses our address. ``away``: no answer."""
+    """The kind of failure of the association's own mail account.
 
-    PASSWORD = "password"  # noqa: S105  # it is none
+    - ``password``: authentication failed.
+    - ``limit``: the sending limit was reached.
+    - ``sender``: the server rejects the sender address.
+    - ``away``: the server is unavailable.
+    """
+
+    PASSWORD = "password"  # noqa: S105 # not a password
     LIMIT = "limit"
     SENDER = "sender"
     AWAY = "away"
 
 
 def fault_in(code: int, words: str, otherwise: MailboxFault | None) -> MailboxFault | None:
-    """The fault that a refusal shows. None if it is about one recipient or one e-mail.
+    """Classify an SMTP error reply as a failure of the sending account.
 
-    ``otherwise``: what any refusal means at this step of the dialogue. None once the server knows the recipient.
+    Returns None if the error concerns only one recipient or one e-mail. ``default`` is the failure that any rejection
+    indicates at this step of the SMTP session. It is None once the recipient has been sent to the server.
     """
     if code == WRONG_PASSWORD:
         return MailboxFault.PASSWORD
@@ -57,7 +73,10 @@ def fault_in(code: int, words: str, otherwise: MailboxFault | None) -> MailboxFa
 
 
 def decoded(reply: str) -> str:
-    """A server's reply as UTF-8 or else GB18030. ``reply``: with surrogates for its bytes that are not UTF-8."""
+    """Decode an SMTP server's reply as UTF-8, falling back to GB18030.
+
+    ``reply`` contains surrogate escapes for the bytes that are not valid UTF-8.
+    """
     raw = reply.encode("utf-8", "surrogateescape").replace(b"\0", b"")
     try:
         return raw.decode()

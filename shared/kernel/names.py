@@ -1,4 +1,7 @@
-"""Rules for names of units, groups and persons. Request bodies, imported lists and the founding all use them."""
+"""Normalization and validation of the names of organizations, groups and people.
+
+Request bodies, member imports and the founding of the convention share these rules.
+"""
 
 import re
 import unicodedata
@@ -16,7 +19,7 @@ _DASHES = dict.fromkeys([*range(0x2010, 0x2016), 0x2043, 0x2212, 0x2500], "-")
 
 
 def retyped(text: str) -> str:
-    """A copied identifier or day as somebody would type it: with plain letters, digits and hyphens, and nothing invisible."""
+    """Normalize a pasted identifier or date to plain letters, digits and hyphens, removing invisible characters."""
     if text.isascii() and text.isprintable():
         return text
     seen = clean_text(text, keep_spaces=True)
@@ -25,21 +28,21 @@ def retyped(text: str) -> str:
 
 
 def composed(text: str) -> str:
-    """The form in which a name is stored: trimmed, in NFC and without invisible characters.
+    """Normalize a name for storage: trim it, apply NFC and remove invisible characters.
 
-    Control characters stay, because they are refused.
+    Control characters are left in place, so that validation rejects them.
     """
     return normal_form("NFC", clean_text(text).strip())
 
 
 def comparable(name: str) -> str:
-    """The form in which names are compared: without case, full width, spaces, brackets and invisible characters."""
+    """Return the key for comparing names, ignoring case, character width, spaces, brackets and invisible characters."""
     plain = normal_form("NFKC", clean_text(name)).casefold()
     return "".join(c for c in plain if not c.isspace() and unicodedata.category(c) not in BRACKETS)
 
 
 def problems_of_name(text: str) -> Iterator[str]:
-    """The reasons why ``text`` is not a valid name. They do not repeat the text."""
+    """Yield the reasons why ``text`` is not a valid name. The reasons never quote the text."""
     name = composed(text)
     if not name:
         yield "missing"

@@ -1,4 +1,7 @@
-"""An officer, and what ``GONGYUE_OFFICERS`` makes of one. Membership and sign-in must read the setting alike."""
+"""The officer (staff member) model, and the logic that applies the ``GONGYUE_OFFICERS`` setting to it.
+
+The membership and sign-in services share this module, because they must interpret the setting identically.
+"""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
@@ -6,16 +9,19 @@ from dataclasses import dataclass, replace
 from shared.kernel.actor import Role, Subject
 
 Named = Mapping[str, frozenset[Role]]
-"""The roles by address in ``GONGYUE_OFFICERS``."""
+"""The parsed ``GONGYUE_OFFICERS`` setting, which maps e-mail addresses to roles."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Officer:
-    """A person who works for the organ, or did so.
+    """A current or former staff member of the association.
 
-    ``subject``: who it is, for ever. ``account``: what it signs in with. ``roles``: None if they come from the association's
-    own provider. ``only_case``: a person from outside sees this case and nothing else. ``set_as``: the person's entry in
-    ``GONGYUE_OFFICERS`` when it was read last. ``departures``: how often the person has left, which ends the authenticator app.
+    - ``subject``: the person's permanent identity.
+    - ``account``: the account that the person signs in with.
+    - ``roles``: None if the roles come from the association's own identity provider.
+    - ``only_case``: for an external person, the only case that they may see.
+    - ``set_as``: the person's entry in ``GONGYUE_OFFICERS`` when the setting was last read.
+    - ``departures``: the number of times the person has left. Each departure invalidates their authenticator app.
     """
 
     id: str
@@ -30,20 +36,23 @@ class Officer:
 
     @property
     def is_in_office(self) -> bool:
-        """False for somebody who has left."""
+        """Whether the officer is still active. False once the officer has left."""
         return self.roles is None or bool(self.roles or self.only_case)
 
     @property
     def accounts(self) -> list[str]:
-        """The accounts that mean this person and no other officer, the present one first."""
+        """The account names that identify this officer and no other, starting with the current account."""
         return [self.account, *(self.set_as or "").split()[:1], self.subject.sub]
 
     def has(self, *roles: Role) -> bool:
-        """Whether the officer is known to have one of ``roles``."""
+        """Check whether the officer is known to have at least one of ``roles``."""
         return not (self.roles or frozenset()).isdisjoint(roles)
 
     def following(self, named: Named) -> "Officer":
-        """The officer under these settings. What was decided on the page counts until the person's entry changes."""
+        """Return the officer with the ``GONGYUE_OFFICERS`` setting applied.
+
+        Changes made in the portal take precedence until the person's entry in the setting changes.
+        """
         address = next((one for one in self.accounts if one in named), None)
         if address is None:
             gone = replace(self, roles=frozenset(), only_case=None, set_as=None)
@@ -54,6 +63,6 @@ class Officer:
         return replace(self, account=address, roles=named[address], set_as=entry)
 
     def differs_from(self, other: "Officer") -> bool:
-        """Whether the two differ in who can sign in, or in what the person can do."""
+        """Check whether ``other`` has a different sign-in account or different permissions."""
         mine = self.account, self.roles or None, self.only_case
         return mine != (other.account, other.roles or None, other.only_case)

@@ -1,4 +1,4 @@
-"""What a person is told about their data: where they stand, and why and until when they stay."""
+"""Types and messages for telling a person where their personal data is stored, why, and for how long."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -9,7 +9,7 @@ from shared.kernel.text import Text
 
 
 class PlaceKind(StrEnum):
-    """Where personal data stand. The first four can be deleted."""
+    """The kind of record in which personal data is stored. Only the first four kinds can be deleted."""
 
     APPLICATION = "application"
     MANDATE = "mandate"
@@ -30,7 +30,7 @@ class PlaceKind(StrEnum):
 
 
 class KeptBecause(StrEnum):
-    """Why personal data are not deleted."""
+    """The reason why personal data is retained instead of deleted."""
 
     IN_USE = "in_use"
     AFTER_EXIT = "after_exit"
@@ -86,7 +86,11 @@ EXPLAINED: Mapping[KeptBecause, Text] = {
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """Personal data in one place. ``path``: below ``/v1``. ``kept_because``: None if the record does not need them."""
+    """An occurrence of a person's data in one record.
+
+    ``path`` is the record's path under ``/v1``. ``kept_because`` is the reason for retaining the data, or None if it
+    need not be retained.
+    """
 
     kind: PlaceKind
     path: str | None = None
@@ -99,7 +103,10 @@ class Finding:
 
 @dataclass(frozen=True, slots=True)
 class ListedDeletion:
-    """A line of the list of deletions. ``deploy/backups/deletion_list.py`` explains the fields."""
+    """An entry in the list of personal data deletions, which are applied again after a backup is restored.
+
+    See ``deploy/backups/deletion_list.py`` for the fields.
+    """
 
     kind: PlaceKind
     id: str
@@ -109,4 +116,7 @@ class ListedDeletion:
 
 
 GRACE = timedelta(days=10)
-"""A new or shorter retention period deletes nothing for this long. Not even a backup undoes a deletion, so a mistake must be found before."""
+"""The grace period during which a new or shortened retention period deletes nothing.
+
+Not even restoring a backup undoes a deletion, so there must be time to notice a mistake.
+"""

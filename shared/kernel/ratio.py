@@ -1,4 +1,4 @@
-"""Exact ratios. They use integers only, so that rounding cannot change the result of a vote."""
+"""Exact ratios for thresholds. Only integer arithmetic is used, so rounding cannot change the result of a vote."""
 
 from dataclasses import dataclass
 
@@ -7,7 +7,7 @@ from dataclasses import dataclass
 class Ratio:
     """A threshold such as "at least two thirds of all members".
 
-    ``inclusive``: True for "at least" (以上), False for "more than". ``of`` names what is counted.
+    ``inclusive`` is True for "at least" (以上) and False for "more than". ``of`` names what is counted.
     """
 
     numerator: int
@@ -21,14 +21,14 @@ class Ratio:
             raise ValueError("the ratio is always reached or cannot be reached")
 
     def reached_by(self, count: int, total: int) -> bool:
-        """Whether ``count`` of ``total`` reaches the ratio. False if ``total`` is 0."""
+        """Check whether ``count`` out of ``total`` meets the threshold. Return False if ``total`` is 0."""
         if total <= 0:
             return False
         left, right = count * self.denominator, total * self.numerator
         return left >= right if self.inclusive else left > right
 
     def needed_of(self, total: int) -> int:
-        """The smallest count that reaches the ratio. ``total`` must be at least 1."""
+        """Return the smallest count out of ``total`` that meets the threshold. ``total`` must be at least 1."""
         if total <= 0:
             raise ValueError("total must be at least 1")
         product = total * self.numerator

@@ -1,4 +1,4 @@
-"""The roles of officers in words."""
+"""Chinese and English display names of officer roles."""
 
 from collections.abc import Collection
 
@@ -17,7 +17,7 @@ _WORDS = {
 
 
 def in_words(roles: Collection[str] | None) -> Text | None:
-    """The roles as people read them. None if there are none."""
+    """Return the display names of ``roles`` as a comma-separated text in both languages, or None if there are none."""
     named = [words for role, words in _WORDS.items() if role in (roles or ())]
     zh, en = "、".join(one.zh for one in named), ", ".join(one.en for one in named)
     return Text(zh, en) if named else None

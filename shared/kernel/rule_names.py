@@ -1,4 +1,4 @@
-"""What people call the rules, on the pages and in notices."""
+"""Chinese and English display names of the rulebook's rules, used in the portal and in notices."""
 
 from collections.abc import Mapping
 

@@ -1,7 +1,8 @@
-"""Terms in calendar days, and working days. Days are counted in the time zone of the organ; instants are in UTC.
+"""Date arithmetic for time limits and working days.
 
-The package ``holidays`` knows the working days of a country by the official notice of each year, with its exchanged days.
-What it does not know, the office enters.
+Dates are in the association's time zone, and timestamps are in UTC. The ``holidays`` package provides each country's
+working days from its official annual announcement, including make-up working days. The association records the dates
+that the package does not know.
 """
 
 from calendar import monthrange
@@ -20,13 +21,13 @@ OPENING = timedelta(hours=9)
 
 @dataclass(frozen=True, slots=True)
 class Term:
-    """A number of calendar months and days."""
+    """A period of time in calendar months and days, such as a time limit."""
 
     days: int = 0
     months: int = 0
 
     def last_day(self, start: date) -> date:
-        """The last day of the term. The day ``start`` is not counted."""
+        """Return the last day of the period counted from ``start``. The day ``start`` itself is not counted."""
         months = start.month - 1 + self.months
         year, month = start.year + months // 12, months % 12 + 1
         day = min(start.day, monthrange(year, month)[1])
@@ -35,7 +36,7 @@ class Term:
 
 @dataclass(frozen=True, slots=True)
 class EnteredDays:
-    """The days that the office has entered as days off or as working days. They count before the official calendar."""
+    """Dates that the association has recorded as non-working or working days. They override the official calendar."""
 
     off: frozenset[date] = frozenset()
     working: frozenset[date] = frozenset()
@@ -46,14 +47,20 @@ NONE_ENTERED = EnteredDays()
 
 @dataclass(frozen=True, slots=True)
 class Wait:
-    """A term that must be over before something takes effect. ``countries``: their days off move its last day."""
+    """A waiting period that must pass before a change takes effect.
+
+    If its last day is a non-working day in any of ``countries``, the period is extended to the next working day.
+    """
 
     term: Term = Term()
     countries: tuple[str, ...] = ()
     entered: EnteredDays = NONE_ENTERED
 
     def day_of_effect(self, start: date) -> date:
-        """The day after the last day, which belongs whole to those who can act. ``start`` itself if the term has no days."""
+        """Return the date on which the change takes effect: the day after the waiting period ends.
+
+        The whole last day of the period remains available for acting. If the period has zero length, return ``start``.
+        """
         if self.term == Term():
             return start
         last_day = working_day(self.term.last_day(start), self.countries, self.entered)
@@ -61,48 +68,48 @@ class Wait:
 
 
 def civil_day(instant: datetime, zone: ZoneInfo) -> date:
-    """The calendar day in ``zone`` at ``instant`` (which must have a time zone)."""
+    """Return the calendar date in ``zone`` at ``instant``, which must be timezone-aware."""
     return instant.astimezone(zone).date()
 
 
 def start_of(day: date, zone: ZoneInfo) -> datetime:
-    """The instant (UTC) at which ``day`` begins in ``zone``."""
+    """Return the UTC time at which ``day`` starts in ``zone``."""
     return datetime.combine(day, time.min, tzinfo=zone).astimezone(UTC)
 
 
 def morning_of(day: date, zone: ZoneInfo) -> datetime:
-    """The instant (UTC) at which offices open on ``day`` in ``zone``. Reminders are sent then, not at midnight."""
+    """Return the UTC time at which offices open on ``day`` in ``zone``. Reminders are sent then, not at midnight."""
     return start_of(day, zone) + OPENING
 
 
 def end_of(day: date, zone: ZoneInfo) -> datetime:
-    """The instant (UTC) at which ``day`` ends in ``zone``, which is the start of the next day."""
+    """Return the UTC time at which ``day`` ends in ``zone``, which is the start of the next day."""
     return start_of(day + timedelta(days=1), zone)
 
 
 def moved_end(end: datetime, moves: Mapping[date, date], zone: ZoneInfo) -> datetime:
-    """The end of a term, which is later if ``moves`` has another day for its last one."""
+    """Return the deadline ``end``, postponed if ``moves`` maps its last day to a later date."""
     later = moves.get(civil_day(end - end.resolution, zone))
     return end if later is None else end_of(later, zone)
 
 
 @cache
 def official_days(country: str) -> "HolidayBase":
-    """The holidays of a country, as far as the package knows them."""
-    from holidays import country_holidays  # noqa: PLC0415 - few rulebooks move last days
+    """Return a country's public holidays, as far as the ``holidays`` package knows them."""
+    from holidays import country_holidays  # noqa: PLC0415 - few rulebooks use holidays
 
     return country_holidays(country)
 
 
 def is_day_off(day: date, country: str, entered: EnteredDays = NONE_ENTERED) -> bool:
-    """True for holidays, and for weekends on which nobody works."""
+    """Check whether ``day`` is a non-working day: a holiday, or a weekend day that is not a make-up working day."""
     if day in entered.working:
         return False
     return day in entered.off or not official_days(country).is_working_day(day)
 
 
 def next_working_day(day: date, country: str, entered: EnteredDays = NONE_ENTERED) -> date:
-    """``day``, or the next working day if it is a day off."""
+    """Return ``day`` if it is a working day in ``country``, otherwise the next working day."""
     while is_day_off(day, country, entered):
         day += timedelta(days=1)
     return day
@@ -111,7 +118,7 @@ def next_working_day(day: date, country: str, entered: EnteredDays = NONE_ENTERE
 def working_days_after(
     start: date, count: int, countries: tuple[str, ...], entered: EnteredDays = NONE_ENTERED
 ) -> date:
-    """The last of ``count`` working days after ``start``. Without ``countries``, these are Monday to Friday."""
+    """Return the date ``count`` working days after ``start``. Without ``countries``, Monday to Friday are counted."""
     day = start
     while count:
         day += timedelta(days=1)
@@ -120,7 +127,7 @@ def working_days_after(
 
 
 def working_day(day: date, countries: tuple[str, ...], entered: EnteredDays = NONE_ENTERED) -> date:
-    """``day``, moved off the days off of each of ``countries``."""
+    """Return ``day``, moved forward past the non-working days of each of ``countries`` in turn."""
     for country in countries:
         day = next_working_day(day, country, entered)
     return day

@@ -1,4 +1,4 @@
-"""Texts in Chinese and English, cleaning and normalizing of user input, shortening, and the paragraphs of an article."""
+"""Text utilities: bilingual strings, cleaning and normalizing user input, truncation, and splitting articles."""
 
 import re
 from typing import Final, Literal, NamedTuple
@@ -14,7 +14,7 @@ class Text(NamedTuple):
     en: str
 
     def in_language(self, language: Language) -> str:
-        """The text in ``language``."""
+        """Return the text in ``language``."""
         return self.zh if language == "zh" else self.en
 
 
@@ -29,7 +29,7 @@ _UNSEEN: Final = frozenset(_FILLERS) | {chr(point) for point in _VARIATION_SELEC
 
 
 def is_unseen(character: str) -> bool:
-    """Whether ``character`` is invisible, for example a control, bidi or zero-width character."""
+    """Check whether ``character`` is invisible, such as a control, bidirectional or zero-width character."""
     return category(character) in _UNSEEN_KINDS or character in _UNSEEN
 
 
@@ -44,17 +44,23 @@ IGNORABLE: Final = "".join(
                 0xFEFF,
                 *range(0x200B, 0x200E),
                 *range(0x2060, 0x2065),
-            ),  # no width
-            *(0x61C, 0x200E, 0x200F, *range(0x202A, 0x202E), *range(0x2066, 0x206A)),  # direction
+            ),  # zero-width characters
+            *(
+                0x61C,
+                0x200E,
+                0x200F,
+                *range(0x202A, 0x202E),
+                *range(0x2066, 0x206A),
+            ),  # bidi controls
             *range(0xFE00, 0xFE10),  # variation selectors, as in emoji
             *range(0xFDD0, 0xFDF0),  # noncharacters, which XML partly forbids
             *(plane * 0x10000 + last for plane in range(17) for last in (0xFFFE, 0xFFFF)),
         ),
     )
 )
-"""Invisible characters that come with text copied from web pages, PDF files and phones. Without them, it reads the same.
+"""Invisible characters that are safe to remove. They come with text copied from web pages, PDF files and phones.
 
-Control characters and U+202E, which reverses the text after it, are not among them. Callers refuse those.
+Control characters and U+202E, which reverses the text after it, are not included. Callers reject those.
 """
 
 _IGNORABLE: Final = re.compile(f"[{IGNORABLE}]")
@@ -62,9 +68,10 @@ _OTHER_SPACES: Final = re.compile("[\xa0\u2000-\u200a\u202f\u205f]")
 
 
 def clean_text(text: str, *, keep_spaces: bool = False) -> str:
-    """Remove the ``IGNORABLE`` characters, and turn no-break and typographic spaces into ordinary ones.
+    """Remove the ``IGNORABLE`` characters, and replace no-break and typographic spaces with ordinary spaces.
 
-    Use it for all text that people write. Never use it for accounts, secrets or sealed content, which must stay exact.
+    Use this for all text that users write. Never use it for account names, secrets or hashed content, which must stay
+    exact.
     """
     if text.isascii():
         return text
@@ -73,7 +80,7 @@ def clean_text(text: str, *, keep_spaces: bool = False) -> str:
 
 
 def has_many_marks(text: str, most: int) -> bool:
-    """Whether ``text`` has more than ``most`` combining marks in a row."""
+    """Check whether ``text`` has more than ``limit`` consecutive combining marks."""
     marks = {c for c in set(text) if category(c)[0] == "M" or c in _HALF_WIDTH_MARKS}
     run = 0
     for character in text if marks else "":
@@ -84,15 +91,15 @@ def has_many_marks(text: str, most: int) -> bool:
 
 
 _HALF_WIDTH_MARKS: Final = "\uff9e\uff9f"
-"""Letters that NFKC turns into combining marks."""
+"""Half-width characters that NFKC normalization turns into combining marks."""
 _MOST_MARKS_TO_SORT: Final = 200
 
 
 def normal_form(form: Literal["NFC", "NFKC"], text: str) -> str:
-    """``unicodedata.normalize`` for user input, in linear time.
+    """Apply Unicode normalization to user input, in linear time.
 
-    Normalizing sorts each run of combining marks, in quadratic time and without releasing the GIL. Text with a very long
-    run is therefore returned as it is. No field accepts such text.
+    ``unicodedata.normalize`` sorts each run of combining marks in quadratic time, without releasing the GIL. Text with
+    a very long run is therefore returned unchanged. No field accepts such text.
     """
     if text.isascii() or (
         len(text) > _MOST_MARKS_TO_SORT and has_many_marks(text, _MOST_MARKS_TO_SORT)
@@ -102,20 +109,26 @@ def normal_form(form: Literal["NFC", "NFKC"], text: str) -> str:
 
 
 LAST_WORD: Final = r"\s*[A-Za-z0-9'’-]{0,30}.$"
-"""The end of a cut text that gives way to ``…``: one character, and the beginning of its word. Also valid in PostgreSQL."""
+"""Matches the end of a truncated text that is replaced by ``…``: the last character and the start of its word.
+
+The pattern is also valid in PostgreSQL.
+"""
 
 
 def shortened(text: str, most: int) -> str:
-    """``text`` in at most ``most`` characters. A longer one ends with a whole word or a Chinese character, and ``…``."""
+    """Truncate ``text`` to at most ``limit`` characters.
+
+    A truncated text ends with a whole word or a Chinese character, followed by ``…``.
+    """
     if len(text) <= most:
         return text
     return re.sub(LAST_WORD, "…", text[:most], count=1, flags=re.DOTALL)
 
 
 def around_items(wording: str) -> tuple[list[str], list[str]]:
-    """The paragraphs of an article before its items, and those after them.
+    """Split an article's text into the paragraphs before its list of items and the paragraphs after the list.
 
-    The items follow the last paragraph that ends with a colon, or else all paragraphs.
+    The items follow the last paragraph that ends with a colon. If there is no such paragraph, they come at the end.
     """
     paragraphs = wording.split("\n")
     leading = [at for at, text in enumerate(paragraphs, start=1) if text.endswith(("：", ":"))]
