@@ -1,1 +1,1 @@
-"""The four services that keep the data, and two that only call their API: the pages (``portal``) and ``signin``."""
+"""The four services that store data, plus ``portal`` (the web UI) and ``signin``, which only call their APIs."""

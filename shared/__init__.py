@@ -1,4 +1,4 @@
-"""Code that all services use: kernel, contracts, database, messaging, HTTP. It never imports a service."""
+"""Code shared by all services: kernel, contracts, database, messaging and HTTP. It never imports a service."""
 
 VERSION = "0.2.0"
-"""The version of the suite. ``docker-compose.yml`` names its images by it."""
+"""The Gongyue release version. ``docker-compose.yml`` uses it in its image tags."""

@@ -1,4 +1,4 @@
-"""Finds the modules of a layer in all subjects of a service, so that the service needs no list of them."""
+"""Automatic discovery of a service's layer modules (such as ``tables``), so that they need not be listed."""
 
 from functools import cache
 from importlib import import_module
@@ -8,7 +8,7 @@ from types import ModuleType
 
 @cache
 def import_layers(package: str, *layers: str) -> tuple[ModuleType, ...]:
-    """Import and return the modules of ``package`` that are named like one of ``layers``, or are inside such a package."""
+    """Import and return all modules under ``package`` whose dotted path contains one of the names in ``layers``."""
     modules = walk_packages(import_module(package).__path__, f"{package}.")
     names = (module.name for module in modules)
     return tuple(import_module(name) for name in names if set(layers) & set(name.split(".")))

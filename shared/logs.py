@@ -1,4 +1,4 @@
-"""Structured logs with a request id on every line: JSON in production, readable text elsewhere."""
+"""Structured logging with a request id on every line: JSON in production, readable text elsewhere."""
 
 import json
 import logging
@@ -16,7 +16,7 @@ traceparent: ContextVar[str | None] = ContextVar("traceparent", default=None)
 
 @contextmanager
 def origin(request: str | None, trace: str | None = None) -> Iterator[None]:
-    """Attach a request id and a W3C ``traceparent`` to all log lines and events of the block."""
+    """Attach a request id and a W3C ``traceparent`` to all log lines and events emitted within the block."""
     tokens = request_id.set(request), traceparent.set(trace)
     try:
         yield
@@ -37,7 +37,10 @@ def _add_request_id(
 def _shorten_outages(
     _logger: object, _name: str, event: structlog.typing.EventDict
 ) -> structlog.typing.EventDict:
-    """Log an outage in one line. Its tracebacks would push out the beginning of the log."""
+    """Replace the traceback of an ``OSError`` or a lost database connection with the exception's name.
+
+    During an outage, repeated tracebacks would otherwise push earlier lines out of the log.
+    """
     error = event.get("exc_info")
     error = error[1] if isinstance(error, tuple) else error
     if error is True:
@@ -49,20 +52,23 @@ def _shorten_outages(
 
 
 def clear_request_context() -> None:
-    """Remove the request id and the trace from all later log lines and events of this task."""
+    """Clear the request id and ``traceparent``, so that this task's later log lines and events omit them."""
     request_id.set(None)
     traceparent.set(None)
 
 
 class _Formatter(structlog.stdlib.ProcessorFormatter):
-    """Renders the lines of libraries. Ours are rendered when they are logged, which takes half the time."""
+    """A log formatter that renders third-party records and passes already rendered ones through.
+
+    Our own records are rendered when they are logged, which takes half the time.
+    """
 
     def format(self, record: logging.LogRecord) -> str:
         return str(record.msg) if hasattr(record, "is_rendered") else super().format(record)
 
 
 def _pass_on(_logger: object, _name: str, line: Any) -> tuple[tuple[Any], dict[str, Any]]:
-    """Pass a rendered line to ``logging``."""
+    """Hand a rendered log line to the standard ``logging`` module, flagged so that it is not rendered again."""
     return (line,), {"extra": {"is_rendered": True}}
 
 
@@ -74,9 +80,9 @@ _ENCODER = json.JSONEncoder(ensure_ascii=False, default=repr)
 
 
 def configure(*, json: bool, level: str = "INFO") -> None:
-    """Send all log lines of the process to standard error, including those of libraries.
+    """Configure logging to write all records, including those of libraries, to standard error.
 
-    With ``json`` each line is a JSON object. Otherwise it is text, coloured if standard error is a terminal.
+    With ``json``, each line is a JSON object. Otherwise it is text, colored if standard error is a terminal.
     """
     shared: list[structlog.typing.Processor] = [
         structlog.stdlib.add_log_level,
@@ -114,11 +120,14 @@ def configure(*, json: bool, level: str = "INFO") -> None:
 
 
 def _is_no_offer(record: logging.LogRecord) -> bool:
-    """False for the two lines that uvicorn writes about each request that offers another protocol. Java's client always does."""
+    """Filter out the two warnings that uvicorn logs for each request with an ``Upgrade`` header.
+
+    Java's HTTP client always sends that header.
+    """
     return not str(record.msg).startswith(("Unsupported upgrade", "No supported WebSocket"))
 
 
 def get_logger(name: str) -> structlog.stdlib.BoundLogger:
-    """A logger. Call it with an event name and plain values: ``log.info("event_published", count=3)``."""
+    """Return a structured logger. Log an event name and plain values: ``log.info("event_published", count=3)``."""
     logger: structlog.stdlib.BoundLogger = structlog.stdlib.get_logger(name)
     return logger

@@ -1,4 +1,4 @@
-"""Connections to the mail server, which takes notices and codes to sign in."""
+"""SMTP client for sending notices and sign-in codes."""
 
 import re
 from collections.abc import Iterator
@@ -28,7 +28,7 @@ _AT_STEP: dict[type, MailboxFault | None] = {
 
 
 class PasswordNeedsTls(SMTPException):
-    """The mail server offers no encryption, so that everyone on the way could read the password."""
+    """Raised when the mail server offers no TLS, so the password would be sent in clear text."""
 
     def __init__(self) -> None:
         super().__init__(
@@ -38,18 +38,18 @@ class PasswordNeedsTls(SMTPException):
 
 
 class MailConnection(SMTP):
-    """A connection that signs in only if it is encrypted, and understands replies in Chinese encodings."""
+    """An SMTP connection that authenticates only over TLS and decodes server replies in Chinese encodings."""
 
     async def connect(self, **options: Any) -> SMTPResponse:
-        """Connect, start TLS and sign in."""
+        """Connect, start TLS and authenticate."""
         with _readable_errors():
             return await super().connect(**options)
 
     async def login(self, *credentials: Any, **options: Any) -> SMTPResponse:
-        """Sign in. Raises PasswordNeedsTls.
+        """Authenticate with the mail server. Raise ``PasswordNeedsTls`` if the connection is not encrypted.
 
-        It stops at the first 535, because providers hang up at the next attempt. CRAM-MD5 comes last, because some servers offer
-        it and then answer 535 to the right password.
+        No further method is tried after a 535 reply, because providers disconnect on the next attempt. CRAM-MD5 is
+        tried last, because some servers offer it and then reject the correct password with 535.
         """
         if self.get_transport_info("sslcontext") is None:
             raise PasswordNeedsTls
@@ -63,15 +63,17 @@ class MailConnection(SMTP):
             except SMTPAuthenticationError as refusal:
                 if refusal.code == WRONG_PASSWORD or method is methods[-1] or not self.is_connected:
                     raise
-        raise SMTPException("The mail server offers no way to sign in with a password.")
+        raise SMTPException("The mail server does not support password authentication.")
 
     async def mail(self, *arguments: Any, **options: Any) -> SMTPResponse:
-        """Name the sender."""
+        """Send the SMTP ``MAIL FROM`` command."""
         with _readable_errors():
             return await super().mail(*arguments, **options)
 
     async def send(self, sender: str, recipient: str, email: bytes) -> str:
-        """Send an e-mail to one address, and return the server's reply. Raises SMTPException and OSError."""
+        """Send an e-mail to one recipient and return the server's reply. Raise ``SMTPException`` or ``OSError`` on
+        failure.
+        """
         with _readable_errors():
             try:
                 _, reply = await self.sendmail(sender, [recipient], email)
@@ -91,19 +93,25 @@ def _readable_errors() -> Iterator[None]:
 
 
 def reason_of(error: Exception) -> str:
-    """What the log says about a fault. The words of others can contain an address."""
+    """Return a description of a mail error that is safe to log.
+
+    This is usually just the class name, because messages from servers and libraries can contain an e-mail address.
+    """
     return str(error) if isinstance(error, PasswordNeedsTls) else type(error).__name__
 
 
 def fault_of(error: Exception, recipient: str) -> MailboxFault | None:
-    """What an error of sending says about our own mailbox. None if it is about one recipient or one e-mail."""
+    """Classify a send error as a problem with our own mail account or server.
+
+    Return None if the error concerns only one recipient or one message.
+    """
     if not isinstance(error, SMTPResponseException):
         return MailboxFault.PASSWORD if isinstance(error, PasswordNeedsTls) else MailboxFault.AWAY
-    # Strangers choose the address, and so the words of a server that repeats it.
+    # Third parties choose the recipient address and the server may echo it, so strip it before matching keywords.
     words = re.sub(re.escape(recipient), "", error.message, flags=re.IGNORECASE)
     return fault_in(error.code, words, _AT_STEP.get(type(error), MailboxFault.AWAY))
 
 
 def is_before_recipient(error: Exception) -> bool:
-    """Whether the error cannot have been caused by the recipient's address or by the content."""
+    """Check whether a send error is unrelated to the recipient's address and the message content."""
     return not isinstance(error, SMTPRecipientRefused | SMTPDataError)

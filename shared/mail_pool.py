@@ -1,4 +1,4 @@
-"""The connections of one process to the mail server. Hosted mailboxes allow only a few at a time."""
+"""A per-process SMTP connection pool. Hosted mail providers allow only a few concurrent connections."""
 
 import asyncio
 import ssl
@@ -12,28 +12,29 @@ from shared.mail import MailConnection, fault_of
 from shared.settings import mail_server
 
 DEFAULT_CONNECTIONS = 3
-"""Exchange Online allows three."""
+"""Default size of the SMTP connection pool. Exchange Online allows three concurrent connections."""
 
 TIMEOUT_SECONDS = 20
 WAIT_SECONDS = 10
-"""How long an e-mail waits for a free connection."""
+"""How long to wait for a free SMTP connection before giving up."""
 
 IDLE_SECONDS = 5
-"""An unused connection is then closed, because it counts toward the provider's limit."""
+"""How long an idle SMTP connection stays open. Idle connections count toward the provider's limit."""
 
 TOO_MANY_CONNECTIONS = 432
 BUSY_PAUSES = (0.5, 1, 2)
-"""Seconds before the next attempt if the provider's limit is reached, for example by another process."""
+"""Retry delays in seconds when the provider's connection limit is reached, for example by another process."""
 
 
 class PoolBusy(SMTPException):
-    """No connection became free in time. The server was not asked."""
+    """Raised when no SMTP connection became free in time. The mail server was not contacted."""
 
 
 class MailPool:
-    """Opens at most ``connections`` at a time. Only urgent e-mail can use all of them, so it does not wait behind a circular.
+    """A pool of at most ``connections`` SMTP connections.
 
-    ``url``: see ``mail_server``, which raises ValueError for a wrong one.
+    Only urgent e-mail can use all of them, so it does not queue behind a bulk mailing. ``url`` is parsed by
+    ``parse_smtp_url``, which raises ``ValueError`` if it is invalid.
     """
 
     def __init__(
@@ -50,7 +51,9 @@ class MailPool:
     async def send(
         self, sender: str, recipient: str, email: bytes, *, is_urgent: bool = False
     ) -> str:
-        """Send an e-mail to one address, and return the server's reply. Raises SMTPException and OSError."""
+        """Send an e-mail to one recipient and return the server's reply. Raise ``SMTPException`` or ``OSError`` on
+        failure.
+        """
         async with self._place(is_urgent=is_urgent):
             for pause in BUSY_PAUSES:
                 try:
@@ -62,7 +65,10 @@ class MailPool:
             return await self._send(sender, recipient, email)
 
     async def check(self, sender: str) -> None:
-        """Sign in, and ask whether the server takes e-mail from this address. Raises SMTPException and OSError."""
+        """Verify that the mail server accepts our credentials and this sender address.
+
+        Raise ``SMTPException`` or ``OSError`` otherwise.
+        """
         async with self._place(is_urgent=False):
             self.close()
             async with self._new_connection() as connection:
@@ -90,7 +96,10 @@ class MailPool:
                 limit.release()
 
     async def _send(self, sender: str, recipient: str, email: bytes) -> str:
-        """A used connection can be closed or spent: 163.com takes only a few e-mails on each. A new one then decides."""
+        """Send an e-mail on an idle connection if there is one, falling back to a new connection.
+
+        A reused connection may be closed or exhausted: 163.com accepts only a few e-mails per connection.
+        """
         if self._idle:
             used, timer = self._idle.popitem()
             timer.cancel()
@@ -123,7 +132,10 @@ class MailPool:
 
 
 def _ends_connection(error: BaseException, recipient: str) -> bool:
-    """After a refusal of one recipient or one e-mail, the connection is still good."""
+    """Check whether the SMTP connection must be discarded after this error.
+
+    The connection stays usable if the server rejected only one recipient or one message.
+    """
     if not isinstance(error, SMTPResponseException):
         return True
     return error.code == TOO_MANY_CONNECTIONS or fault_of(error, recipient) is not None

@@ -1,4 +1,4 @@
-"""Reads lists of web origins (RFC 6454) from settings."""
+"""Parsing of settings that list web origins (RFC 6454)."""
 
 from urllib.parse import urlsplit
 
@@ -7,12 +7,15 @@ _SPECIAL = ("*", "null")
 
 
 def entries_in(setting: str) -> list[str]:
-    """The entries of a list that is separated by spaces or commas."""
+    """Split a space- or comma-separated list of origins into lowercase entries without trailing slashes."""
     return [entry.rstrip("/").lower() for entry in setting.replace(",", " ").split()]
 
 
 def serialized(entry: str) -> str | None:
-    """The origin as a browser sends it: with an ASCII host name, and without a default port. None if ``entry`` is no origin."""
+    """Normalize an origin to the form that browsers send: an ASCII host name and no default port.
+
+    Return None if ``entry`` is not a valid origin.
+    """
     if entry in _SPECIAL:
         return entry
     try:
@@ -28,11 +31,14 @@ def serialized(entry: str) -> str | None:
 
 
 def origins_in(setting: str) -> list[str]:
-    """Each entry as a browser sends it, and as it was typed, which is how a ``redirect_uri`` may spell it."""
+    """Return the origins listed in a setting, each in both its normalized and its original spelling.
+
+    Browsers send the normalized form, but a ``redirect_uri`` may use the original one.
+    """
     spellings = (one for entry in entries_in(setting) for one in (serialized(entry), entry) if one)
     return list(dict.fromkeys(spellings))
 
 
 def malformed_in(setting: str) -> list[str]:
-    """The entries that no browser sends as its origin."""
+    """Return the entries of a setting that are not valid web origins."""
     return [entry for entry in entries_in(setting) if serialized(entry) is None]

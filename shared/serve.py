@@ -1,4 +1,4 @@
-"""Runs one service, connected to RabbitMQ: ``python -m services.<name>``."""
+"""The entry point that runs a single service connected to RabbitMQ: ``python -m services.<name>``."""
 
 import argparse
 import asyncio
@@ -26,38 +26,50 @@ from shared.settings import ending_if_refused
 from shared.tracing import export_traces
 
 IS_ADVANCED = text("SELECT EXISTS (SELECT FROM test_clock WHERE advance <> interval '0')")
-"""Whether tests have advanced the procedure clock of a database."""
+"""Query that checks whether the database's test clock has been advanced."""
 
 MEMORY = "/dev/shm"  # noqa: S108 - the folder in it is ours
-"""Linux can write here in a container whose other files are read-only."""
+"""A memory-backed directory that is writable even in a container with a read-only file system."""
 
 GRACE_SECONDS = 30
 SILENT_SECONDS = 60
-"""When a worker process that does not answer is replaced. It imports its code before it answers."""
+"""How long a worker process can be unresponsive before it is replaced.
+
+This must cover the time that a new worker needs to import its code.
+"""
 
 HEADER_BYTES = 128 * 1024
-"""More than any client sends. The apps refuse much shorter headers, and say why."""
+"""The server's limit on request header size, larger than any client needs.
+
+The applications enforce a much lower limit and return an explanatory error.
+"""
 
 KEEP_ALIVE_SECONDS = 75
-"""Longer than clients and gateways keep an idle connection. If the server closed it first, a request could be lost."""
+"""The HTTP keep-alive timeout, longer than the idle timeouts of clients and gateways.
+
+If the server closed an idle connection first, a request could be lost.
+"""
 
 
 def main(declare: Callable[[], Service], arguments: Sequence[str] | None = None) -> None:
-    """Serve the declared service until SIGTERM. ``--parts`` selects the parts that each process runs."""
+    """Run the service returned by ``declare`` until SIGTERM.
+
+    The ``--parts`` option selects the components (API, relay, timers and so on) that each process runs.
+    """
     options = options_in(arguments)
     parts = frozenset(Part(part) for part in options.parts.split(","))
     with ending_if_refused():
         service = declare()
-        service.suite.broker()  # refuses an empty URL, which would mean a broker on this machine
+        service.suite.broker()  # rejects an empty URL, which would default to localhost
         if service.suite.ca_file:
-            service.suite.tls()  # refuses a file that it cannot read
+            service.suite.tls()  # fails early if the CA file is unreadable
         asyncio.run(refuse_advanced_clock(service))
     create = partial(standalone, declare, parts)
     address = {"host": options.host, "port": options.port}
     if options.workers == 1:
         server(create(), **address).run()
     else:
-        logs.configure(json=service.suite.log_json)  # this process says which worker has ended
+        logs.configure(json=service.suite.log_json)  # the parent process logs worker exits
         config = _config(create, workers=options.workers, **address)
         with TemporaryDirectory(dir=MEMORY if Path(MEMORY).is_dir() else None) as folder:
             count_together(folder)
@@ -65,17 +77,17 @@ def main(declare: Callable[[], Service], arguments: Sequence[str] | None = None)
 
 
 def options_in(arguments: Sequence[str] | None) -> argparse.Namespace:
-    """The options in ``arguments``, by default those of this process."""
+    """Parse the server's command-line options from ``arguments``, or from ``sys.argv`` if it is None."""
     parser = argparse.ArgumentParser()
     parser.add_argument("--host", default="127.0.0.1")
     parser.add_argument("--port", type=int, default=8000)
-    parser.add_argument("--workers", type=int, default=1, help="the number of processes")
+    parser.add_argument("--workers", type=int, default=1, help="number of worker processes")
     parser.add_argument("--parts", default=",".join(ALL_PARTS), help=",".join(Part))
     return parser.parse_args(arguments)
 
 
 async def refuse_advanced_clock(service: Service) -> None:
-    """Raise ValueError in production if tests have advanced the clock of the database. Its deadlines would be wrong."""
+    """Raise ``ValueError`` in production if the database's test clock has been advanced, which falsifies deadlines."""
     if service.suite.environment != "production":
         return
     url = service.settings.database_url.get_secret_value()
@@ -87,12 +99,12 @@ async def refuse_advanced_clock(service: Service) -> None:
         await database.close()
     if is_advanced:
         raise ValueError(
-            "this database was used with GONGYUE_TEST_CLOCK, and production needs a new one"
+            "this database was used with GONGYUE_TEST_CLOCK; production requires a new database"
         )
 
 
 def standalone(declare: Callable[[], Service], parts: frozenset[Part] = ALL_PARTS) -> FastAPI:
-    """The application of one service, with RabbitMQ and the documentation pages. Configures the log."""
+    """Configure logging and create the FastAPI application for one service, with RabbitMQ and the API docs pages."""
     service = declare()
     logs.configure(json=service.suite.log_json)
     if service.suite.traces_url:
@@ -105,23 +117,25 @@ def standalone(declare: Callable[[], Service], parts: frozenset[Part] = ALL_PART
 
 
 def keep_what_exists() -> None:
-    """Exempt all objects from garbage collection. Call it when the apps are ready: they live as long as the process.
+    """Exempt all existing objects from garbage collection.
 
-    Otherwise, all requests wait for up to 0.25 s whenever Python looks through them.
+    Call this once the applications are built, since they live as long as the process. Otherwise each full collection
+    would stall all requests for up to 0.25 s.
     """
     gc.collect()
     gc.freeze()
 
 
 def server(app: ASGIApp, *, host: str = "127.0.0.1", port: int = 0) -> uvicorn.Server:
-    """A server for ``app`` in this process."""
+    """Create a uvicorn server that runs ``app`` in this process."""
     return uvicorn.Server(_config(lambda: app, host=host, port=port))
 
 
 def _config(create: Callable[[], ASGIApp], **options: Any) -> uvicorn.Config:
-    """The settings of all servers. ``create`` returns the app.
+    """Build the uvicorn configuration used by all servers. ``create`` is the application factory.
 
-    uvicorn's faster parser, httptools, drops the body of a request that offers another protocol. Java's HTTP client always does.
+    It uses h11, because the faster httptools parser drops the body of a request with an ``Upgrade`` header, which
+    Java's HTTP client always sends.
     """
     return uvicorn.Config(
         partial(_framed, create),

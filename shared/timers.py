@@ -1,4 +1,4 @@
-"""Timers: tasks that become due at a certain time. Several processes can run the same timer."""
+"""Timers: background tasks that process items when they become due. Several processes can run the same timer."""
 
 import asyncio
 import math
@@ -16,17 +16,22 @@ TICK_SECONDS = 1.0
 LONG_AGO = datetime(1970, 1, 1, tzinfo=UTC)
 
 NextDue = Callable[[Transaction], Awaitable[datetime | None]]
-"""Returns the procedure time of the first item that is due after ``Transaction.now``, or None. It can also return overdue items."""
+"""Callback that returns when a timer's next item is due after ``Transaction.now``, or None if there is none.
+
+The time is on the procedure clock, which tests can advance. The callback may also return the time of an overdue item.
+"""
 
 
 @dataclass(frozen=True, slots=True)
 class Timer:
-    """A periodic task.
+    """A periodic background task.
 
-    ``run`` handles the items that are due now and returns their number. It must lock them, because other processes may
-    run the same timer. It runs every ``every_seconds``. With ``next_due`` it does so only while items are due, and sleeps
-    until the next one. A test clock uses ``next_due`` to advance from item to item, or ``next_stop`` if the timer has
-    items for which it must not stop, such as endless retries.
+    ``run`` processes the items that are due and returns their number. It must lock them, because other processes may
+    run the same timer. It is called every ``every_seconds``. If ``next_due`` is set, the timer instead sleeps until the
+    next item whenever none is due.
+
+    The test clock uses ``next_due`` to advance from one item to the next. It uses ``next_stop`` instead if the timer
+    has items at which it must not stop, such as endless retries.
     """
 
     name: str
@@ -39,7 +44,7 @@ class Timer:
 def in_one_transaction(
     act: Callable[[Transaction], Awaitable[int]],
 ) -> Callable[[Database], Awaitable[int]]:
-    """A ``Timer.run`` that calls ``act`` in one transaction."""
+    """Build a ``Timer.run`` callback that calls ``act`` in a single transaction."""
 
     async def run(database: Database) -> int:
         async with database.begin() as tx:
@@ -52,10 +57,11 @@ def in_separate_transactions(
     due: Callable[[Transaction], Awaitable[Sequence[str]]],
     act: Callable[[Transaction, str], Awaitable[bool]],
 ) -> Callable[[Database], Awaitable[int]]:
-    """A ``Timer.run`` that handles each due item in its own transaction, so that one failure does not affect the others.
+    """Build a ``Timer.run`` callback that processes each due item in its own transaction, isolating failures.
 
-    ``due`` returns the ids of the due items. ``act`` locks one item and returns True if it handled it, or False if another
-    process has handled it in the meantime. An item that fails stays due. If nothing else was due, its exception is raised.
+    ``due`` returns the ids of the due items. ``act`` locks one item and returns True if it processed it, or False if
+    another process already has. A failed item stays due. The exceptions are raised as a group only if no item was
+    processed.
     """
 
     async def run(database: Database) -> int:
@@ -77,9 +83,9 @@ def in_separate_transactions(
 
 
 async def run_timer(timer: Timer, database: Database) -> None:
-    """Run ``timer`` until cancelled. It pauses only when no items were due. A commit that can change deadlines wakes it.
+    """Run ``timer`` until cancelled, sleeping only when no items were due.
 
-    Raises the exceptions of the timer. Its items stay due.
+    A commit that may change deadlines wakes it. Exceptions from the timer propagate, and its items stay due.
     """
     alarm = database.wakeups.alarm(Topic.TIMERS)
     while True:
@@ -92,8 +98,8 @@ async def run_timer(timer: Timer, database: Database) -> None:
 
 
 async def seconds_until_due(next_due: NextDue, database: Database) -> float:
-    """The time until the next item is due, at most 0 if one is overdue. Infinite if there is none."""
+    """Return the seconds until a timer's next item is due: zero or less if overdue, infinity if there is none."""
     async with database.begin() as tx:
-        now, tx.now = tx.now, LONG_AGO  # so that overdue items are found, too
+        now, tx.now = tx.now, LONG_AGO  # makes next_due include overdue items
         due_at = await next_due(tx)
     return math.inf if due_at is None else (due_at - now).total_seconds()

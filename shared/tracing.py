@@ -1,4 +1,4 @@
-"""Traces with OpenTelemetry. Spans have the names of routes and event types, and never an id or any other value."""
+"""OpenTelemetry tracing. Spans contain route names and event types, but never ids or other values."""
 
 from collections.abc import Mapping
 from typing import Any, Final
@@ -14,7 +14,10 @@ _tracers: dict[str, Tracer] = {}
 
 
 def export_traces(service: str, url: str) -> Any:
-    """Send the spans of this process to ``url`` (OTLP over HTTP). Returns the provider, whose ``shutdown`` sends the rest."""
+    """Start exporting this process's spans to ``url`` (OTLP over HTTP).
+
+    Return the tracer provider, whose ``shutdown`` method flushes the remaining spans.
+    """
     from opentelemetry.exporter.otlp.proto.http.trace_exporter import OTLPSpanExporter
     from opentelemetry.sdk.resources import Resource
     from opentelemetry.sdk.trace import TracerProvider
@@ -27,9 +30,9 @@ def export_traces(service: str, url: str) -> Any:
 
 
 def start_span(parent: str | None, *, is_request: bool) -> tuple[Span | None, str | None]:
-    """Begin a span. Returns it and the ``traceparent`` for what it causes, or None and ``parent`` if traces are off.
+    """Start a span and return it with the ``traceparent`` value to propagate downstream.
 
-    A span that is not ended is not sent.
+    If tracing is disabled, return ``(None, parent)``. A span that is never ended is not exported.
     """
     if not _tracers:
         return None, parent
@@ -41,7 +44,7 @@ def start_span(parent: str | None, *, is_request: bool) -> tuple[Span | None, st
 
 
 def end_span(span: Span | None, name: str, attributes: Mapping[str, str | int]) -> None:
-    """End a span and name it."""
+    """Set the span's name and attributes, and end it. Do nothing if ``span`` is None."""
     if span is not None:
         span.update_name(name)
         span.set_attributes(attributes)

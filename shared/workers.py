@@ -1,7 +1,7 @@
-"""Background workers that a service declares, and what keeps all background parts running.
+"""Background workers, and the supervisor that keeps a service's background tasks ("parts") running.
 
-A part that fails lets the exception out, and is started again. A part that must keep its state reports the failure with
-``part_failed`` instead. Either way the failure is logged and counted.
+A task that raises is restarted. A task that must preserve its state reports the failure with ``part_failed`` instead.
+Either way, the failure is logged and counted.
 """
 
 import asyncio
@@ -18,7 +18,10 @@ log = get_logger(__name__)
 
 FIRST_PAUSE_SECONDS, LONGEST_PAUSE_SECONDS = 1.0, 15.0
 PATIENCE_SECONDS = 60.0
-"""A part counts as failing after this time. Databases and brokers restart in less."""
+"""How long a background task must keep failing before it is reported as failing.
+
+Databases and brokers restart in less time.
+"""
 
 Count = Callable[[str, int], None]
 Run = Callable[[], Coroutine[None, None, None]]
@@ -26,14 +29,17 @@ Run = Callable[[], Coroutine[None, None, None]]
 
 @dataclass(frozen=True, slots=True)
 class Worker:
-    """A background worker. ``run`` works until cancelled, then finishes its current work. Several processes can run it."""
+    """A background worker, which can run in several processes at once.
+
+    ``run`` works until it is cancelled, and then finishes its current work.
+    """
 
     name: str
     run: Callable[[Database], Coroutine[None, None, None]]
 
 
 class Failures:
-    """The failures of one part. ``clock`` returns seconds."""
+    """Tracks the failures of one background task and computes its retry delay. ``clock`` returns seconds."""
 
     def __init__(
         self, part: str, count: Count, clock: Callable[[], float] = time.monotonic
@@ -45,11 +51,14 @@ class Failures:
 
     @property
     def are_lasting(self) -> bool:
-        """Whether the part has failed again and again for a minute, and has not run for a minute since."""
+        """Whether the task has been failing repeatedly for at least a minute, without a failure-free minute since."""
         return not self._are_over() and self._last - self._first >= PATIENCE_SECONDS
 
     def add(self, error: Exception) -> float:
-        """Log and count a failure. Returns how many seconds to wait: as many as the part has been failing, but 15 at most."""
+        """Log and count a failure, and return the number of seconds to wait before retrying.
+
+        The delay equals the time for which the task has been failing, limited to 1 to 15 seconds, with 20% jitter.
+        """
         if self._are_over():
             self._first = self._clock()
         self._last = self._clock()
@@ -66,19 +75,23 @@ class Failures:
 
 
 _failures: ContextVar[Failures | None] = ContextVar("failures", default=None)
-"""Those of the part that is running."""
+"""The failure tracker of the current background task."""
 
 
 def part_failed(error: Exception) -> float:
-    """Report a failure of the part that is running, if it tries again itself. Returns how many seconds it should wait."""
+    """Report a failure of the current background task, and return the number of seconds to wait before retrying.
+
+    Use this in tasks that retry by themselves instead of raising.
+    """
     failures = _failures.get() or Failures("without a keeper", lambda _part, _count: None)
     return failures.add(error)
 
 
 class Supervisor:
-    """Runs parts until it is closed. One that ends is started again after a pause, which grows while it keeps failing.
+    """Runs background tasks until closed, restarting any that end after a delay that grows while they keep failing.
 
-    ``count``: gets the name of a part and how often it has failed: 0 at its start, then 1 each time.
+    ``count`` is a metrics callback. It receives a task's name and an increment: 0 when the task starts, then 1 for each
+    failure.
     """
 
     def __init__(self, count: Count) -> None:
@@ -88,31 +101,31 @@ class Supervisor:
 
     @property
     def failing(self) -> list[str]:
-        """The names of the parts that keep failing. Those that fail for less than a minute do not count."""
+        """The names of the background tasks that have been failing for at least a minute."""
         return [failures.part for failures in self._parts if failures.are_lasting]
 
     def start(self, name: str, run: Run) -> None:
-        """Keep a part running."""
+        """Start a background task, and restart it whenever it ends."""
         self._count(name, 0)
         self._parts.append(Failures(name, self._count))
         self._tasks.append(asyncio.create_task(_supervise(run, self._parts[-1]), name=name))
 
     async def close(self) -> None:
-        """Stop all parts, the last one first."""
+        """Cancel all background tasks in reverse order of their start."""
         for task in reversed(self._tasks):
             task.cancel()
             await asyncio.wait([task], timeout=10)
 
 
 async def _supervise(run: Run, failures: Failures) -> None:
-    _failures.set(failures)  # for this task, and those that it starts
+    _failures.set(failures)  # inherited by child tasks
     task = asyncio.current_task()
     while True:
         try:
             await run()
-            raise RuntimeError("it returned")
+            raise RuntimeError("the background task returned unexpectedly")
         except Exception as error:
-            if task is None or task.cancelling():  # a part can end in peace when it is cancelled
+            if task is None or task.cancelling():  # a cancelled task may end without CancelledError
                 return
             pause = failures.add(error)
         await asyncio.sleep(pause)

@@ -1,1 +1,1 @@
-"""The database layer of all services: column types, transactions, event tables, roster, migrations."""
+"""The shared database layer: column types, transactions, event tables, member register copy and migrations."""

@@ -1,4 +1,4 @@
-"""The record of acts: who changed what, and when. Rows are only inserted."""
+"""The append-only audit log (the ``acts`` table), which records who changed which resource and when."""
 
 from typing import Any
 
@@ -29,24 +29,27 @@ Index("ix_acts_resource_id", acts.c.resource, acts.c.id)
 Index("ix_acts_member_id_id", acts.c.member_id, acts.c.id)
 
 BACKUPS = "/backups"
-"""The resource of the acts that ``gongyue backup`` enters."""
+"""The resource path of the audit log entries that ``gongyue backup`` writes."""
 
 _resource: Any = bindparam("resource")
 ACTS = paginated(
     select(acts).where(func.starts_with(acts.c.resource, _resource)), acts.c.id, descending=True
 )
-"""The acts on the resources whose paths begin with ``resource``. Latest first."""
+"""Query for the audit log entries whose resource path starts with the ``resource`` parameter, newest first."""
 
 OF_UNIT = paginated(
     select(acts).where(acts.c.member_id == bindparam("member_id")), acts.c.id, descending=True
 )
-"""The acts of those who acted for the unit ``member_id``. Latest first."""
+"""Query for the audit log entries made on behalf of the member ``member_id``, newest first."""
 
 
 async def record_act(
     tx: Transaction, actor: Actor, operation: str, resource: str, request_id: str | None
 ) -> None:
-    """Record a change that ``actor`` made. ``operation``: the ``operationId``. ``resource``: the path of what changed."""
+    """Add an audit log entry for a change made by ``actor``.
+
+    ``operation`` is the route's ``operationId``, and ``resource`` is the path of the changed resource.
+    """
     await tx.add(
         acts,
         {

@@ -1,4 +1,4 @@
-"""Column types and constraint names for all tables."""
+"""Column types and the constraint naming convention used by all tables."""
 
 from enum import StrEnum
 from typing import Any
@@ -18,26 +18,26 @@ _NAMING = {
 
 
 def new_metadata() -> MetaData:
-    """SQLAlchemy metadata with the common naming convention for constraints."""
+    """Return a new ``MetaData`` with the shared naming convention for constraints."""
     return MetaData(naming_convention=_NAMING)
 
 
 class IdText(TypeDecorator[str]):
-    """A prefixed id. It is compared byte by byte, independent of the locale of the database."""
+    """Column type for prefixed ids. Values are compared byte by byte, regardless of the database locale."""
 
     impl = String(64, collation="C")
     cache_ok = True
 
 
 class Instant(TypeDecorator[Any]):
-    """An instant with time zone (UTC)."""
+    """Column type for timezone-aware timestamps (UTC)."""
 
     impl = DateTime(timezone=True)
     cache_ok = True
 
 
 class SubjectText(TypeDecorator[Subject]):
-    """A token subject, stored as issuer, space and ``sub``."""
+    """Column type for a user identity (``Subject``), stored as the token's issuer and ``sub`` separated by a space."""
 
     impl = Text
     cache_ok = True
@@ -50,7 +50,7 @@ class SubjectText(TypeDecorator[Subject]):
 
 
 class EnumText(TypeDecorator[Any]):
-    """A string enum, stored as its value."""
+    """Column type that stores a ``StrEnum`` member as its value."""
 
     impl = String(40)
     cache_ok = True
@@ -67,9 +67,9 @@ class EnumText(TypeDecorator[Any]):
 
 
 class ValueJson(TypeDecorator[Any]):
-    """A domain value, stored as JSON: a dataclass, or a list, tuple, set or union of dataclasses. None is stored as NULL.
+    """Column type that stores a dataclass, or a list, tuple, set or union of dataclasses, as JSON.
 
-    Fields can be dataclasses, enums, dates and datetimes with time zone, but not bytes.
+    None is stored as NULL. Fields can be dataclasses, enums, dates and timezone-aware datetimes, but not bytes.
     """
 
     impl = JSON(none_as_null=True)
@@ -87,7 +87,7 @@ class ValueJson(TypeDecorator[Any]):
         return self.value_of(value)
 
     def json_of(self, value: Any) -> Any:
-        """Convert the domain value to the JSON that is stored."""
+        """Serialize a domain value to JSON-compatible data for storage."""
         return None if value is None else self._adapter.dump_python(value, mode="json")
 
     def value_of(self, stored: Any) -> Any:

@@ -1,4 +1,7 @@
-"""Calendar addresses. Programs such as Outlook read a calendar without a token, so its address contains a secret."""
+"""Secret URLs for calendar feeds.
+
+Clients such as Outlook fetch a feed without an access token, so its URL contains a secret instead.
+"""
 
 import hashlib
 from typing import Any
@@ -24,7 +27,7 @@ Index("ix_calendars_subject", calendars.c.subject)
 
 
 async def open_calendar(tx: Transaction, actor: Actor, secret: str) -> None:
-    """Give the caller a calendar with this secret. Its previous one ends."""
+    """Create a calendar feed with this secret for the caller, revoking the caller's previous feed."""
     await end_calendar(tx, actor)
     owner = {"subject": actor.subject, "member_id": actor.member_id, "created_at": tx.now}
     await tx.save(calendars, {"digest": _digest(secret), **owner})
@@ -38,7 +41,7 @@ _END = delete(calendars).where(
 
 
 async def end_calendar(tx: Transaction, actor: Actor) -> None:
-    """End the calendar that the caller has for itself or for the member that it acts for."""
+    """Revoke the caller's calendar feed: the personal one, or the one for the member that the caller represents."""
     await tx.run(_END, subject=actor.subject, member_id=actor.member_id)
 
 
@@ -52,9 +55,10 @@ _OWNER = (
 
 
 async def owner_of(db: Reader, secret: str) -> tuple[Actor, bool] | None:
-    """Who has the calendar with this secret, with the roles of today, and whether the suite keeps this person's roles.
+    """Look up the owner of the calendar feed with this secret. Return None if the secret is unknown.
 
-    Roles from the association's own provider do not count here, because they end without notice.
+    The result is the owner, with their current roles, and a flag that is True if Gongyue itself manages those roles.
+    Roles from an external identity provider are ignored, because Gongyue is not notified when they are revoked.
     """
     row = await db.row(_OWNER, digest=_digest(secret))
     if row is None:

@@ -1,4 +1,4 @@
-"""The database of a service: its engine, and the context managers that give a reader or a transaction."""
+"""A service's database engine, with context managers for reads and transactions."""
 
 import asyncio
 import time
@@ -22,16 +22,16 @@ from shared.kernel.pending import AwaitsSecondOfficer
 _LIMITS = """
     SET statement_timeout = '60s'; SET lock_timeout = '15s'; SET idle_in_transaction_session_timeout = '30s'
 """
-"""Sent once on each connection. PgBouncer refuses connections that set them at the start."""
+"""Timeouts set once on each new connection. PgBouncer rejects them as startup parameters."""
 
 CONNECT_SECONDS = 5
 _TEMPORARY = ("08", "53", "55", "57")
-"""Classes of SQLSTATE with which PostgreSQL and PgBouncer refuse a connection that they may accept later."""
+"""SQLSTATE classes that indicate a transient connection failure in PostgreSQL or PgBouncer."""
 FULL_SECONDS = 60
 
 
 class Database:
-    """The database of a service: connection pool, transactions and wake-ups."""
+    """A service's database: its connection pool, its transactions and the wake-ups for background workers."""
 
     def __init__(
         self,
@@ -44,11 +44,11 @@ class Database:
         self._zone = zone
         self.engine: AsyncEngine = create_async_engine(
             url,
-            pool_size=pool_size + pool_size // 2 + 1,  # one receives wake-ups
+            pool_size=pool_size + pool_size // 2 + 1,  # one extra for LISTEN
             max_overflow=0,  # overflow connections would be closed after each use
             pool_timeout=5,
             query_cache_size=CACHED_STATEMENTS,
-            hide_parameters=True,  # they can be personal data, and errors are logged
+            hide_parameters=True,  # keep personal data out of logged errors
             connect_args={
                 "timeout": CONNECT_SECONDS,
                 "server_settings": {"application_name": application, "TimeZone": "UTC"},
@@ -64,27 +64,34 @@ class Database:
 
     @property
     def is_full(self) -> bool:
-        """True if a statement failed in the last minute because the disk is full. Reading still works then."""
+        """Whether a statement failed within the last minute because the disk is full. Reads still work in that
+        state.
+        """
         return time.monotonic() < self._full_until
 
     @asynccontextmanager
     async def read(self) -> AsyncIterator[Reader]:
-        """Read without a transaction. Each statement sees the data that is committed when it starts."""
+        """Yield a ``Reader`` in autocommit mode. Each statement sees the data committed before it started."""
         async with _connected(self.engine) as connection:
-            await connection.execution_options(isolation_level="AUTOCOMMIT")  # no BEGIN and COMMIT
+            await connection.execution_options(
+                isolation_level="AUTOCOMMIT"
+            )  # skip BEGIN and COMMIT
             yield Reader(connection, self._zone)
 
     @asynccontextmanager
     async def begin(self) -> AsyncIterator[Transaction]:
-        """A transaction. It is committed at the end of the block, and rolled back if the block raises."""
+        """Yield a transaction that commits at the end of the block, or rolls back if the block raises."""
         async with self.begin_untimed() as tx:
             await tx.read_clock()
             yield tx
 
     @asynccontextmanager
     async def begin_untimed(self) -> AsyncIterator[Transaction]:
-        """The same, but without reading the clock, which saves a query. The block must set ``tx.now`` itself."""
-        async with _connected(self.engine) as connection:  # closing it rolls back
+        """Yield a transaction like ``begin``, but skip the query that reads the clock.
+
+        The caller must set ``tx.now`` if it is needed.
+        """
+        async with _connected(self.engine) as connection:  # rolls back on close
             tx = Transaction(connection, self._zone)
             yield tx
             if tx.approval_request is not None:
@@ -94,7 +101,7 @@ class Database:
             self.wakeups.wake(tx.wakes)
 
     async def close(self) -> None:
-        """Close all connections, also those in use, and those whose first statements were cancelled."""
+        """Close all connections, including those in use and those whose initial statements were cancelled."""
         await self.engine.dispose()
         for driver in self._opened:
             if not driver.is_closed():
@@ -111,7 +118,10 @@ class Database:
 
 @asynccontextmanager
 async def _connected(engine: AsyncEngine) -> AsyncIterator[AsyncConnection]:
-    """A pooled connection. It is discarded if the block is cancelled, because a statement may still be running on it."""
+    """Yield a connection from the pool.
+
+    The connection is discarded if the block is cancelled, because a statement may still be running on it.
+    """
     connection = await _connect(engine)
     try:
         yield connection
@@ -123,13 +133,16 @@ async def _connected(engine: AsyncEngine) -> AsyncIterator[AsyncConnection]:
 
 
 async def _connect(engine: AsyncEngine) -> AsyncConnection:
-    """Raises ConnectionError if the database is unreachable, is starting or stopping, or has no connection left."""
+    """Check out a connection from the pool.
+
+    Raise ``ConnectionError`` if the database is unreachable, is starting or stopping, or has no free connections.
+    """
     try:
         return await engine.connect()
     except (ConnectionError, TimeoutError):
         raise
     except (OSError, DBAPIError, InternalClientError, PostgresError) as error:
-        # OSError: there is no socket file or no route, or the host name is unknown
+        # OSError covers a missing socket file, no route to the host and an unknown host name.
         if (sqlstate_of(error) or "08")[:2] not in _TEMPORARY:
             raise
         cause = driver_error(error)
@@ -137,7 +150,7 @@ async def _connect(engine: AsyncEngine) -> AsyncConnection:
 
 
 def _refuse_unusable(connection: Any, _record: object, _proxy: object) -> None:
-    """Make the pool discard connections that are closed or still in a transaction. This needs no query."""
+    """Make the pool discard connections that are closed or still in a transaction, without sending a query."""
     driver = connection.driver_connection
     if driver.is_closed() or driver.is_in_transaction():
         raise InvalidatePoolError

@@ -1,4 +1,7 @@
-"""Removes deleted personal data from stored events. Changes of the register have none of them, so its chain stays whole."""
+"""Erasure of deleted personal data from stored events.
+
+Register change events contain none of this data, so the register's hash chain stays intact.
+"""
 
 import json
 from collections.abc import Sequence
@@ -9,7 +12,7 @@ from shared.db.transaction import Transaction
 
 
 async def empty_events(tx: Transaction, deleted: DataDeleted) -> None:
-    """Empty the addresses and names in the events about what was deleted."""
+    """Blank out the deleted e-mail addresses and names in the events stored in the outbox, inbox and replay queue."""
     await tx.run("SELECT pg_advisory_xact_lock(hashtext('empty events'))")
     members = {*deleted.former_contacts, *deleted.last_contacts}
     fields = (
@@ -50,7 +53,11 @@ async def _replace(tx: Transaction, old: str, event: Any) -> None:
 
 
 def _remove_contacts(events: Sequence[Any], members: set[str], wholly: Sequence[str]) -> None:
-    """A replay must still bring the present address, so the latest entry of a member stays, unless it goes ``wholly``."""
+    """Remove the contact entries of ``members`` from ``ContactsAnnounced`` events, in place.
+
+    Each member's latest entry is retained, because a replay must still deliver the current address. Members in
+    ``remove_all_of`` lose that entry too.
+    """
     lists = [event for event in events if event["type"] == ContactsAnnounced.type]
     latest = {
         contact["member_id"]: event["sequence"]

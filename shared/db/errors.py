@@ -1,4 +1,4 @@
-"""Classifies database errors, and keeps row values out of them."""
+"""Classification of database errors, and removal of row values from their messages."""
 
 from asyncpg import InternalClientError, PostgresError
 from sqlalchemy import ExceptionContext
@@ -9,25 +9,24 @@ LOCK_NOT_AVAILABLE = "55P03"
 
 
 def driver_error(error: BaseException) -> BaseException:
-    """The exception of asyncpg if SQLAlchemy has wrapped one in ``error``, otherwise ``error``."""
+    """Return the asyncpg exception wrapped in a SQLAlchemy error, or ``error`` itself if it is not a wrapper."""
     return error.driver_exception if isinstance(error, DBAPIError) else error
 
 
 def sqlstate_of(error: BaseException) -> str:
-    """PostgreSQL's error code, or an empty string if the error has none."""
+    """Return the error's SQLSTATE code, or an empty string if it has none."""
     return getattr(driver_error(error), "sqlstate", None) or ""
 
 
 def is_invalid_value(error: DBAPIError) -> bool:
-    """True if PostgreSQL or asyncpg rejects the values of the statement, so that a retry would fail too."""
+    """Check whether PostgreSQL or asyncpg rejected the statement's values, in which case a retry would fail too."""
     return isinstance(driver_error(error), ValueError) or sqlstate_of(error).startswith("22")
 
 
 def handle_error(context: ExceptionContext) -> None:
-    """A listener for SQLAlchemy's ``handle_error`` event.
+    """Strip PostgreSQL's DETAIL from errors and detect disconnects (a SQLAlchemy ``handle_error`` listener).
 
-    It removes PostgreSQL's DETAIL, which can quote a row and would be logged with the chained exception. ``hide_parameters``
-    does not cover that.
+    DETAIL can quote a row and would be logged with the chained exception. ``hide_parameters`` does not cover it.
     """
     cause = context.original_exception.__cause__
     if isinstance(cause, PostgresError):

@@ -1,4 +1,4 @@
-"""The tables that every service has: outbox, event inbox, poison messages, idempotency keys and test clock."""
+"""Tables common to all services: outbox, event inbox, poison messages, idempotency keys and test clock."""
 
 from sqlalchemy import (
     JSON,
@@ -140,7 +140,7 @@ incoming_aggregates = Table(
     Column("asked_at", Instant),
 )
 RETAINED = "retained"
-"""Used instead of an aggregate id in the row that records when all retained events of a source were last requested."""
+"""Placeholder aggregate id for the row that records when a publisher's retained events were last requested."""
 
 poison_messages = Table(
     "poison_messages",

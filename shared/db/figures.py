@@ -1,4 +1,4 @@
-"""The parameters of the counts for the board, see ``shared.http.routes.figures``."""
+"""SQL helpers for the statistics reported to the association's board. See ``shared.http.routes.figures``."""
 
 from collections.abc import Mapping
 from typing import Any
@@ -9,12 +9,12 @@ from shared.db.base import Instant
 
 FROM_DAY, TO_DAY = bindparam("from_day", type_=Date), bindparam("to_day", type_=Date)
 SINCE, UNTIL = bindparam("since", type_=Instant), bindparam("until", type_=Instant)
-"""SQL: the first and the last day that is counted, and the instants at which they begin and end."""
+"""Bind parameters for the reporting period: its first and last date, and its start and end timestamps."""
 
 Figures = Mapping[str, Select[int]]
-"""The counts by name. Their statements use these parameters."""
+"""Count queries by the name of the statistic. They use ``FROM_DAY``, ``TO_DAY``, ``SINCE`` and ``UNTIL``."""
 
 
 def counted(figures: Figures) -> Select[Any]:
-    """One query for all ``figures``."""
+    """Combine the count queries in ``figures`` into a single SELECT with one labeled column each."""
     return select(*(count.scalar_subquery().label(name) for name, count in figures.items()))

@@ -1,7 +1,8 @@
-"""Files in PostgreSQL: a file and what refers to it are written in one transaction, are in the same backup, and all replicas see them.
+"""File storage in PostgreSQL.
 
-Each service keeps the chunks of its files in a table of its own, with the columns ``document_id``, ``number`` and ``data``. So
-uploads and downloads need little memory.
+A file and the rows that refer to it are written in one transaction, end up in the same backup and are visible to all
+replicas. Each service stores its files in chunks, so that uploads and downloads need little memory. A chunk table has
+the columns ``document_id``, ``number`` and ``data``.
 """
 
 from dataclasses import dataclass
@@ -35,7 +36,7 @@ CHUNK_BYTES = 512 * 1024
 
 @dataclass(frozen=True, slots=True)
 class Upload:
-    """A request body in a temporary file, positioned at its start. ``sha256`` is hexadecimal."""
+    """An uploaded request body in a temporary file, rewound to the start. ``sha256`` is a hex digest."""
 
     file: IO[bytes]
     size: int
@@ -50,7 +51,7 @@ def _chunk(chunks: Table) -> Select[Any]:
 
 
 async def write_file(tx: Transaction, chunks: Table, document_id: str, content: IO[bytes]) -> None:
-    """Store the content of a document in ``chunks``."""
+    """Split a document's content into chunks and store them in the ``chunks`` table."""
     number = 0
     while data := content.read(CHUNK_BYTES):
         await tx.save(chunks, {"document_id": document_id, "number": number, "data": data})
@@ -58,7 +59,7 @@ async def write_file(tx: Transaction, chunks: Table, document_id: str, content: 
 
 
 async def find_chunk(db: Reader, chunks: Table, document_id: str, number: int) -> bytes | None:
-    """One chunk of a document. None after the last one."""
+    """Return the document's chunk with this zero-based number, or None if it is past the end."""
     data: bytes | None = await db.value(_chunk(chunks), id=document_id, number=number)
     return data
 
@@ -76,7 +77,7 @@ def _deletion(documents: Table) -> Delete:
 
 @dataclass(frozen=True, slots=True)
 class StoredFile:
-    """A file without its content. ``sha256`` is hexadecimal."""
+    """The metadata of a stored file. ``sha256`` is a hex digest."""
 
     id: str
     title: str
@@ -87,13 +88,17 @@ class StoredFile:
 
 @dataclass(frozen=True, slots=True)
 class FileStore:
-    """Files with a title, in two tables. ``owner`` are the columns of ``documents`` that say to what a file belongs."""
+    """File storage backed by two tables: ``documents`` for metadata and ``chunks`` for content.
+
+    The methods' ``owner`` keyword arguments are values for the ``documents`` columns that link a file to its parent
+    record.
+    """
 
     documents: Table
     chunks: Table
 
     async def add(self, tx: Transaction, title: str, upload: Upload, **owner: Any) -> StoredFile:
-        """Store a file."""
+        """Store an uploaded file and return its metadata."""
         id = new_id("doc")
         about = {"title": title, "size": upload.size, "sha256": upload.sha256}
         await tx.add(self.documents, {"id": id, "uploaded_at": tx.now, **about, **owner})
@@ -101,26 +106,26 @@ class FileStore:
         return await self.get(tx, id)
 
     async def all(self, db: Reader, **owner: str) -> list[StoredFile]:
-        """The files of ``owner``, oldest first."""
+        """Return the metadata of the files that match the ``owner`` columns, oldest first."""
         return from_rows(
             StoredFile, await db.rows(_owned(self.documents, frozenset(owner)), **owner)
         )
 
     async def get(self, db: Reader, id: str, **owner: str) -> StoredFile:
-        """One file. Raises NotFound, also if it is not that of ``owner``."""
+        """Return a file's metadata. Raise ``NotFound`` if the file does not exist or has a different owner."""
         rows = await self.all(db, id=id, **owner)
         if not rows:
             raise NotFound
         return rows[0]
 
     async def delete(self, tx: Transaction, id: str, **owner: str) -> None:
-        """Delete a file. Raises NotFound."""
+        """Delete a file. Raise ``NotFound`` if it does not exist or has a different owner."""
         await self.get(tx, id, **owner)
         await tx.run(_deletion(self.documents), document_id=id)
 
 
 def new_file_store(metadata: MetaData, name: str, *owner: Column[Any]) -> FileStore:
-    """Declare the tables ``<name>_documents`` and ``<name>_chunks``."""
+    """Define the tables ``<name>_documents`` and ``<name>_chunks`` and return a ``FileStore`` for them."""
     documents = Table(
         f"{name}_documents",
         metadata,

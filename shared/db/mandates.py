@@ -1,4 +1,7 @@
-"""Finds in the roster for which members a caller has a mandate."""
+"""Queries for the members that a caller is authorized to represent.
+
+They read the mandates (authorizations) in the roster, the service's local copy of the member register.
+"""
 
 from collections.abc import Awaitable, Callable, Sequence
 from datetime import timedelta
@@ -24,20 +27,21 @@ from shared.kernel.actor import READS_ALL, Former, Grant, Scope, Subject
 from shared.kernel.terms import civil_day
 
 Represented = Callable[[Reader, Subject, Grant, Former, str | None], Awaitable[Sequence[str]]]
-"""Finds the ids of the members for which a subject has a mandate with a scope.
+"""Callback that returns the ids of the members that a user may represent with a given scope.
 
-``Former`` says which mandates of former members are also accepted. The last argument is the only member to look for, or None.
+``Former`` selects which mandates of former members are also accepted. The last argument restricts the search to one
+member id, unless it is None.
 """
 
 Concerned = Callable[[Reader, Sequence[str]], Awaitable[Sequence[str]]]
-"""Finds among former members those with which a service is not done."""
+"""Callback that filters former members' ids down to those that still have open business with the service."""
 
 AFTER_NEWS = timedelta(days=90)
-"""How long a former member can read late news, although its term is over."""
+"""How long a former member retains read access after a late notification, even if its regular access has expired."""
 
 
 def is_valid_at(mandates: FromClause, at: Any) -> ColumnElement[bool]:
-    """SQL condition: a mandate is valid at the instant ``at``."""
+    """Return a SQL condition that is true if the mandate (a representative's authorization) is valid at time ``at``."""
     c = mandates.c
     return and_(
         c.valid_from <= at,
@@ -47,7 +51,10 @@ def is_valid_at(mandates: FromClause, at: Any) -> ColumnElement[bool]:
 
 
 def grants(mandates: FromClause) -> ColumnElement[bool]:
-    """SQL condition: a mandate has what is needed. ``needing`` makes its parameters."""
+    """Return a SQL condition that is true if the mandate grants the required scope.
+
+    Build its bind parameters with ``grant_params``.
+    """
     return or_(
         mandates.c.scopes.bool_op("&&")(bindparam("scopes")),
         and_(mandates.c.reads_all, bindparam("to_read", type_=Boolean)),
@@ -55,7 +62,7 @@ def grants(mandates: FromClause) -> ColumnElement[bool]:
 
 
 def needing(grant: Grant) -> dict[str, Any]:
-    """The parameters of ``grants``."""
+    """Return the bind parameters that make the ``grants_scope`` SQL condition require ``grant``."""
     to_read = grant == READS_ALL
     return {"scopes": [] if to_read else [grant, Scope.ALL], "to_read": to_read}
 
@@ -95,11 +102,14 @@ async def represented(
     earlier: bool = False,
     concerned: Concerned | None = None,
 ) -> list[str]:
-    """The ids of the members for which ``subject`` has a valid mandate with ``scope``. ``member_id``: look only for this one.
+    """Return the ids of the members for which ``subject`` holds a valid mandate (authorization) with ``scope``.
 
-    Only mandates of a unit's latest membership count, or also those of earlier ones (``earlier``). After a membership has ended,
-    they are accepted until the end of the rulebook term ``after_exit``, or not at all if it is None. Later, only those
-    of the units that are still ``concerned`` count.
+    ``member_id`` restricts the search to one member. Only mandates from a unit's latest membership count, unless
+    ``earlier`` is True.
+
+    After a membership has ended, its mandates are accepted for the period that the rulebook defines under the key
+    ``after_exit``, or not at all if that is None. Beyond that period, they count only for the units that the
+    ``concerned`` callback returns.
     """
     held = await db.rows(
         _HELD, member_id=member_id, subject=subject, earlier=earlier, **needing(scope)
@@ -121,9 +131,10 @@ async def represented(
 def represented_members(
     after_exit: str | None = None, concerned: Concerned | None = None
 ) -> Represented:
-    """The value of ``Service.represented`` for a service with a roster.
+    """Build the ``Service.represented`` callback, which looks up the members that a caller may represent.
 
-    ``after_exit`` is the rulebook term for routes that former members can use.
+    This is for services with a local copy of the member register. ``after_exit`` is the rulebook key of the period
+    during which former members can still use the routes that are open to them.
     """
     return lambda db, subject, scope, former, member_id: represented(
         db,

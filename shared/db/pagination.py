@@ -1,4 +1,4 @@
-"""The SQL of keyset pagination. ``shared.http.paging`` adds the cursors."""
+"""SQL for keyset pagination. ``shared.http.paging`` adds the cursors."""
 
 from functools import cached_property
 from typing import Any, TypeVar
@@ -9,16 +9,20 @@ S = TypeVar("S", bound=Select[*tuple[Any, ...]])
 
 
 def paginated(statement: S, *columns: ColumnElement[Any], descending: bool = False) -> S:
-    """Order ``statement`` by ``columns`` for ``Pager.page``. They must never be null, and the last one must be unique.
+    """Order ``statement`` by ``columns`` and mark it for keyset pagination with ``Pager.page``.
 
-    A ``Select`` has no public way to read its order, so the columns are also stored in a custom execution option.
+    The columns must never be null, and the last one must be unique. They are also stored in a custom execution option,
+    because ``Select`` has no public API for reading its ordering.
     """
     ordered = statement.order_by(*(column.desc() if descending else column for column in columns))
     return ordered.execution_options(keyset=(columns, descending))
 
 
 class Keyset:
-    """The statements for the pages of a ``paginated`` statement. A position is the order columns of a row, as text."""
+    """Builds the first-page and next-page queries for a statement prepared with ``paginated``.
+
+    A position is the list of a row's sort column values, as strings.
+    """
 
     def __init__(self, statement: Select[Any]) -> None:
         options = statement.get_execution_options()
@@ -34,7 +38,7 @@ class Keyset:
 
     @cached_property
     def next_page(self) -> Select[Any]:
-        """The statement for the page after the position that is passed in ``parameters``."""
+        """The query for the page after a given position, which is bound to the names in ``parameters``."""
         position = tuple_(
             *(
                 cast(bindparam(name, type_=Text), column.type)
@@ -45,5 +49,5 @@ class Keyset:
         return self.first_page.where(row < position if self._descending else row > position)
 
     def position_of(self, row: Row[Any]) -> list[str]:
-        """The position of a row of one of these statements."""
+        """Return the row's sort column values as strings, for use in a pagination cursor."""
         return [str(row[index]) for index in self._indexes]

@@ -1,4 +1,7 @@
-"""Finds what a service keeps about a person, and tells membership for which former units something is open."""
+"""Helpers for finding the personal data that a service stores about a person.
+
+This module also reports to the membership service which former members still have open matters.
+"""
 
 import json
 from collections.abc import Sequence
@@ -12,7 +15,7 @@ from shared.kernel.actor import Subject
 from shared.kernel.personal import Finding, KeptBecause, PlaceKind
 
 STILL_OPEN = timedelta(days=30)
-"""How long after its last step a matter counts as open, so that the answer can be delivered."""
+"""How long a matter still counts as open after its last step, so that the response can be delivered."""
 
 _ACTS = """
     SELECT 'act' AS kind, nullif(substring(resource FROM '^/v1/(.*)'), '') AS path, 'record' AS kept_because,
@@ -22,12 +25,12 @@ _ACTS = """
 
 
 def with_acts(query: str) -> str:
-    """A query for a ``person`` that also finds their entries in the record of acts."""
+    """Extend a personal data search query with a UNION that also finds the person's audit log entries."""
     return f"{_ACTS} UNION ALL {query}"
 
 
 def person(subject: Subject | None, address: str | None) -> dict[str, str | None]:
-    """The parameters of a query for a person."""
+    """Return the bind parameters for a personal data search by user identity and e-mail address."""
     return {
         "subject": str(subject) if subject else None,
         "issuer": subject.issuer if subject else None,
@@ -37,7 +40,10 @@ def person(subject: Subject | None, address: str | None) -> dict[str, str | None
 
 
 def findings_in(rows: Sequence[Any]) -> list[Finding]:
-    """The findings in rows with the columns of ``_ACTS``."""
+    """Convert the result rows of a personal data search to ``Finding`` objects.
+
+    The rows must have the same columns as ``_ACTS``.
+    """
     return [
         Finding(
             PlaceKind(row.kind),
@@ -50,7 +56,7 @@ def findings_in(rows: Sequence[Any]) -> list[Finding]:
 
 
 async def former_among(db: Reader, member_ids: Sequence[str]) -> list[Unit]:
-    """Those of the units that have left, in the order of their ids."""
+    """Return the units among ``member_ids`` whose membership has ended, ordered by id."""
     rows = await db.rows(
         """
         SELECT member_id FROM roster_periods WHERE member_id = ANY (:ids)
@@ -62,7 +68,10 @@ async def former_among(db: Reader, member_ids: Sequence[str]) -> list[Unit]:
 
 
 async def publish_if_new(tx: Transaction, listed: FormerUnitsListed) -> int:
-    """Announce a list, unless the last one says the same. Returns 1 if it did."""
+    """Publish the list of former members with open matters, unless it equals the last published list.
+
+    Return 1 if the event was published, otherwise 0.
+    """
     last = await tx.value(
         "SELECT body FROM outgoing_events WHERE aggregate_id = :id ORDER BY sequence DESC LIMIT 1",
         id=listed.list_id,

@@ -1,11 +1,11 @@
-"""Deletes old rows from the event tables."""
+"""Cleanup of old rows in the outbox, the event inbox and the idempotency key table."""
 
 from shared.db.transaction import Transaction
 
 
 async def delete_old_rows(tx: Transaction) -> int:
-    """Delete one batch of old rows. Returns the number of deleted rows."""
-    # Published events are kept for replays, handled events to recognise late duplicates.
+    """Delete one batch of old events and expired idempotency keys, and return the number of deleted rows."""
+    # Published events are retained for replays, and handled events to detect late duplicates.
     deleted: int = await tx.value("""
         WITH published AS (
             DELETE FROM outgoing_events WHERE event_id IN (

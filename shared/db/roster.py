@@ -1,7 +1,7 @@
-"""The roster: a service's copy of the register of members, with its history.
+"""The roster: a service's local copy of the member register, including its history.
 
-Changes of the register can arrive in any order. They wait in ``roster_arrivals`` until all earlier versions have arrived.
-Then they are checked against the hash chain and applied. The watermark is the latest applied version.
+Register changes can arrive in any order. They are buffered in ``roster_arrivals`` until all earlier versions have
+arrived, then verified against the hash chain and applied. The watermark is the latest applied version.
 """
 
 from dataclasses import dataclass
@@ -48,7 +48,7 @@ roster_state = Table(
     " is_rebuilt: the changes in roster_arrivals will replace the roster once they reach its version",
 )
 IS_WHOLE = and_(roster_state.c.watermark >= roster_state.c.reached, ~roster_state.c.is_rebuilt)
-"""SQL condition: no member is missing in the roster. See ``Watermark``."""
+"""SQL condition that is true if the local copy of the member register is complete. See ``Watermark``."""
 
 roster_arrivals = Table(
     "roster_arrivals",
@@ -102,10 +102,11 @@ Index("ix_roster_mandates_subject", roster_mandates.c.subject, roster_mandates.c
 
 @dataclass(frozen=True, slots=True)
 class Watermark:
-    """The latest register version in the roster, and the head of the hash chain at that version.
+    """The sync state of the local copy of the member register: the latest applied version and its chain hash.
 
-    ``is_whole`` is False while the roster is being rebuilt. The roster still answers then, but members can be missing, so do
-    not count them. ``is_rebuilt``: all changes must arrive again, see ``start_over``.
+    ``is_whole`` is False while the copy is being rebuilt. It can still be queried then, but members may be missing, so
+    do not count them. ``is_rebuilt`` is True while a rebuild is waiting for all changes to be replayed; see
+    ``rebuild_roster``.
     """
 
     version: int
@@ -123,13 +124,16 @@ _STATE = select(
 
 
 async def watermark(db: Reader) -> Watermark:
-    """The current watermark. Its version is 0 if the roster is empty."""
+    """Return the sync state of the local copy of the member register. The version is 0 if the copy is empty."""
     row = await db.row(_STATE)
     return Watermark(*row) if row else Watermark(0, EMPTY_HEAD)
 
 
 async def highest_version(db: Reader) -> int:
-    """The highest register version that the roster ever had. It stays the same while the roster is rebuilt."""
+    """Return the highest version that the local copy of the member register has ever reached.
+
+    A rebuild does not reset this value.
+    """
     return await db.value("SELECT reached FROM roster_state") or 0
 
 
@@ -137,10 +141,11 @@ _LOCKED_STATE = _STATE.with_for_update()
 
 
 async def lock_roster(tx: Transaction) -> Watermark:
-    """Lock the roster until the end of the transaction and return its watermark.
+    """Lock the local copy of the member register until the transaction ends, and return its sync state.
 
-    Use it if several reads of the roster must be consistent, or if later changes of the roster must see what you write. To
-    avoid deadlocks, take this lock before all others. It is always exclusive, because upgrading a shared lock can deadlock.
+    Use this when several reads of the roster must be consistent, or when later roster changes must see what you write.
+    To avoid deadlocks, take this lock before any other. It is always exclusive, because upgrading a shared lock can
+    deadlock.
     """
     row = await tx.row(_LOCKED_STATE)
     if row is None:
@@ -150,7 +155,7 @@ async def lock_roster(tx: Transaction) -> Watermark:
 
 
 def was_member_at(version: Any, periods: Any = roster_periods) -> Any:
-    """SQL condition: the membership in a row of ``periods`` was running at register ``version``."""
+    """Return a SQL condition that is true if a membership period was active at this version of the member register."""
     return and_(
         periods.c.entered_version <= version,
         or_(periods.c.left_version.is_(None), periods.c.left_version > version),
@@ -158,7 +163,10 @@ def was_member_at(version: Any, periods: Any = roster_periods) -> Any:
 
 
 def was_in_sector_at(version: Any, sector: Any, particulars: Any = roster_particulars) -> Any:
-    """SQL condition: a row of ``particulars`` was valid at register ``version`` and contains ``sector``."""
+    """Return a SQL condition that is true if a member belonged to ``sector`` at this version of the member register.
+
+    It matches the row of ``particulars`` (member details) that was valid at that version.
+    """
     return and_(
         particulars.c.entered_version <= version,
         or_(particulars.c.until_version.is_(None), particulars.c.until_version > version),
@@ -167,7 +175,10 @@ def was_in_sector_at(version: Any, sector: Any, particulars: Any = roster_partic
 
 
 def members_at(version: Any, sector: Any = None) -> Select[tuple[str, str, str]]:
-    """A query for the members at register ``version``, optionally of one ``sector``. Rows: id, Chinese and English name."""
+    """Build a query for the members at this version of the member register, optionally limited to one ``sector``.
+
+    Each row has the member's id, Chinese name and English name.
+    """
     periods, particulars = roster_periods, roster_particulars
     statement = (
         select(

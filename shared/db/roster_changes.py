@@ -1,4 +1,4 @@
-"""Enter the changes of the register in the roster, in their order."""
+"""Applies member register changes, in version order, to the service's local copy of the register (the roster)."""
 
 from collections.abc import Sequence
 from datetime import datetime
@@ -54,15 +54,15 @@ _ARRIVALS = select(roster_arrivals)
 async def enter_changes(
     tx: Transaction, changes: Sequence[RegisterChange]
 ) -> Sequence[RegisterChange]:
-    """Store changes of the register and apply those that are next. Changes can be out of order or repeated.
+    """Apply member register changes to the local copy in version order, buffering those that arrive early.
 
-    Returns the applied changes, including earlier arrivals that were waiting. If a change does not match the hash chain, the
-    roster is rebuilt and the result is empty.
+    Duplicates are ignored. Return the applied changes, including previously buffered ones. If a change does not match
+    the hash chain, start a rebuild and return an empty list.
     """
     reached = await lock_roster(tx)
     if reached.is_rebuilt:
         await tx.save(roster_arrivals, *map(_arrival, changes))
-        # Whether all changes up to the version of the roster have arrived again.
+        # Check whether all changes up to the roster's highest version have been replayed.
         are_complete = await tx.value("""
             SELECT (SELECT count(*) FROM roster_arrivals WHERE register_version <= greatest(reached, 1))
                    = greatest(reached, 1)
@@ -114,13 +114,14 @@ def _arrival(change: RegisterChange) -> dict[str, Any]:
 
 
 async def start_over(tx: Transaction) -> None:
-    """Rebuild the roster from the register. It answers until all changes have arrived again, which then replace it at once.
+    """Start rebuilding the local copy of the member register from replayed events.
 
-    This deletes the received changes from the event inbox and the time of the last request. So the changes are requested
-    again at once and are not ignored as duplicates.
+    The existing copy stays readable until all changes have arrived again, and is then replaced atomically. The received
+    changes are deleted from the event inbox, along with the time of the last replay request, so that they are requested
+    again immediately and not ignored as duplicates.
     """
     await lock_roster(tx)
-    # If the changes of a rebuild do not fit together, either, they are requested again after a pause.
+    # If a rebuild is already running, leave the time of the last request, so that the next one comes after a delay.
     await tx.run(
         """
         WITH arrivals AS (DELETE FROM roster_arrivals),
@@ -200,7 +201,10 @@ async def _write_history(tx: Transaction, changes: Sequence[RegisterChange]) -> 
 async def _corrections_among(
     tx: Transaction, changes: Sequence[RegisterChange]
 ) -> Sequence[MemberAcceded]:
-    """The accessions that put right the first day of a period that is in the roster or in earlier ``changes``."""
+    """Return the ``MemberAcceded`` events that correct the start date of a known membership instead of adding one.
+
+    A membership period is known if it is in the roster or was opened earlier in ``changes``.
+    """
     opened = [c for c in changes if isinstance(c, MemberAcceded)]
     listed = [c.period_id for c in opened if c.basis is AccessionBasis.IMPORT]
     known: set[str] = set()
@@ -219,10 +223,10 @@ async def _corrections_among(
 
 
 def _took_effect_at(ended: MemberEnded, zone: ZoneInfo) -> datetime:
-    """The instant at which a membership ended. It can be earlier than ``recorded_at``.
+    """Return the time at which a membership ended, which can be earlier than ``recorded_at``.
 
-    If the ending was recorded after its effective day, a cancellation counts from the end of that day, because the event
-    does not contain its exact time. All other endings count from the beginning of the day.
+    If the termination was recorded after its effective date, a cancellation takes effect at the end of that day,
+    because the event does not contain the exact time. All other terminations take effect at the start of that day.
     """
     if civil_day(ended.recorded_at, zone) <= ended.effective_on:
         return ended.recorded_at

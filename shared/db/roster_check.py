@@ -1,6 +1,7 @@
-"""Compares the roster of a service with the register once a day, and rebuilds a roster that differs.
+"""Daily consistency check of a service's local copy of the member register (the roster).
 
-The hash chain proves that all changes arrived. It does not notice rows that were lost or changed afterwards.
+A copy that differs from the register is rebuilt. The hash chain proves that all changes arrived, but cannot detect rows
+that were lost or modified afterwards.
 """
 
 from sqlalchemy import TextClause, text
@@ -15,9 +16,10 @@ log = get_logger(__name__)
 
 
 def digest_of(*, members: str, mandates: str, id: str) -> TextClause:
-    """The query for the SHA-256 (hexadecimal) of who is a member and who holds which mandate.
+    """Build a query for a SHA-256 checksum (hex) of all current members and their representatives' mandates.
 
-    ``members`` is a query for the ids and names of the members. ``mandates`` is a table with mandates, whose key is ``id``.
+    ``members`` is a SQL query for the members' ids and names. ``mandates`` is the name of the mandates table, and
+    ``id`` is its key column.
     """
     return text(
         f"""
@@ -47,10 +49,13 @@ _ROSTER = digest_of(
 
 
 async def check_roster(tx: Transaction, event: RegisterDigested) -> None:
-    """Rebuild the roster if it differs from the register at the same version."""
+    """Compare the local copy of the member register with the published checksum, and rebuild it if they differ.
+
+    The check is skipped if the copy is incomplete or at a different version.
+    """
     known = await lock_roster(tx)
     if known.version != event.register_version or not known.is_whole:
-        return  # a later check compares them
+        return  # leave it to a later check
     if await tx.value(_ROSTER) != event.digest:
         log.error("roster_differs", register_version=known.version)
         await start_over(tx)

@@ -1,4 +1,7 @@
-"""Searches for names and titles in the form of ``searchable.sql``. Tables keep that form beside the text."""
+"""Text search on names and titles.
+
+Text is normalized by the SQL function in ``searchable.sql``. Tables store the normalized form next to the original.
+"""
 
 import re
 from typing import Any
@@ -22,25 +25,25 @@ from shared.kernel.names import retyped
 
 NO_CODE = null()
 SHORTEST = 4
-"""So many characters from inside an identifier must be typed, because fewer are in too many of them."""
+"""Minimum length of a search term that matches in the middle of an identifier. Shorter terms match too many."""
 
 _typed = func.unnest(bindparam("words", type_=ARRAY(Text))).column_valued("typed")
 _WORDS = select(func.array_agg(func.searchable(_typed))).scalar_subquery()
-"""Selected once for a query, not for each row."""
+"""The normalized search terms, as a subquery that is evaluated once per query instead of once per row."""
 
 _LETTERS = select(func.array_to_string(_WORDS, "")).scalar_subquery()
-"""Empty if only punctuation was typed, which finds nothing."""
+"""The normalized search terms joined together. Empty if the input was only punctuation, which matches nothing."""
 
 _word = func.unnest(_WORDS, type_=Text).column_valued("word")
 
 
 def words_of(q: str | None) -> list[str]:
-    """The parameter ``words`` for what a person has typed."""
+    """Split a search string into terms, for use as the ``words`` bind parameter."""
     return re.split(r"[\s,、;・‧]+", retyped(q)) if q else []
 
 
 def searched(name: str, *texts: str) -> Column[Any]:
-    """A column with the searchable form of other columns, which PostgreSQL keeps. ``texts``: SQL for each of them."""
+    """Define a generated column that holds the normalized search text of the SQL expressions in ``texts``."""
     forms = " || ' ' || ".join(f"searchable(coalesce({text}, ''))" for text in texts)
     return Column(name, Text, Computed(forms, persisted=True))
 
@@ -48,9 +51,11 @@ def searched(name: str, *texts: str) -> Column[Any]:
 def has_all_words(
     *texts: ColumnElement[Any], within: Any, code: Any = NO_CODE
 ) -> ColumnElement[bool]:
-    """SQL: one of the searchable ``texts``, or the ``code``, has each of the parameter ``words``.
+    """Return a SQL condition that is true if every search term occurs in one of ``texts`` or in the identifier
+    ``code``.
 
-    Their order does not matter. Together they can also be a code that was typed with spaces. ``within``: the tables of the query.
+    The terms come from the ``words`` bind parameter and can be in any order. Joined together, they also match a code
+    that was typed with spaces. ``texts`` must be normalized, and ``within`` lists the tables of the enclosing query.
     """
     is_there = or_(*(func.strpos(text, _word) > 0 for text in texts), _is_in_code(_word, code))
     missing = select(_word).where(~func.coalesce(is_there, False)).correlate(*within)

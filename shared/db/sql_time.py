@@ -1,11 +1,14 @@
-"""SQL expressions for the current time and day of the procedure clock."""
+"""SQL expressions for the current time and date on the procedure clock (database time, which tests can advance)."""
 
 from sqlalchemy import Date, bindparam, cast, func, select
 
 from shared.db.base import Instant
 
 NOW = func.coalesce(bindparam("now", type_=Instant), select(func.procedure_now()).scalar_subquery())
-"""SQL: ``Transaction.now``, or the procedure clock if there is no transaction. ``Reader`` supplies the parameter."""
+"""SQL expression for the current time: ``Transaction.now``, or ``procedure_now()`` outside a transaction.
+
+``Reader`` supplies the bind parameter.
+"""
 
 TODAY = cast(func.timezone(bindparam("zone"), NOW), Date)
-"""SQL: the calendar day of ``NOW`` in the time zone of the organ. ``Reader`` supplies the parameters."""
+"""SQL expression for the current date in the association's time zone. ``Reader`` supplies the bind parameters."""

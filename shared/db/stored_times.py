@@ -1,16 +1,20 @@
-"""SQL for stored times. The clock that gave them may have been ahead, and has been set right since.
+"""SQL expressions that tolerate timestamps written while the system clock was running ahead.
 
-Without this, what was recorded then would wait until the wrong time has come.
+Without them, rows written before the clock was corrected would not be processed until the wrong time is reached.
 """
 
 
 def past(column: str) -> str:
-    """When something happened, according to ``column``. Long ago if that is in the future, or if it is not known."""
+    """Return SQL for the timestamp in ``column``, replaced by the Unix epoch if it is NULL or in the future."""
     return f"CASE WHEN {column} <= clock_timestamp() THEN {column} ELSE to_timestamp(0) END"
 
 
 def due_at(longest_pause: float, table: str = "") -> str:
-    """When the next attempt at an event in ``table`` is due, where no pause is longer than ``longest_pause`` seconds."""
+    """Return SQL for the time at which the next attempt to process an event in ``table`` is due.
+
+    The event is due immediately if it has not failed, or if its retry is more than ``max_delay`` seconds away, which
+    means that the clock was wrong.
+    """
     row = f"{table}." if table else ""
     latest = f"clock_timestamp() + interval '{longest_pause} seconds'"
     return f"""

@@ -1,4 +1,4 @@
-"""What stores run their statements on: a reader without a transaction, or a transaction with its outbox."""
+"""Connection wrappers for running SQL: ``Reader`` for plain reads, and ``Transaction`` for writes and the outbox."""
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
@@ -20,12 +20,12 @@ from shared.kernel.terms import civil_day
 from shared.logs import request_id, traceparent
 
 CACHED_STATEMENTS = 1_000
-"""The size of the statement caches. It is larger than the number of statements of a service."""
+"""The size of the statement caches, chosen to exceed the number of distinct statements in a service."""
 
 AnyRow = Row[*tuple[Any, ...]]
 
 ApprovalRequest = tuple[Question, Sequence[Event]]
-"""What a second officer must approve, and the events to publish when the request is stored."""
+"""The change that a second officer must approve, and the events to publish when the request is stored."""
 
 
 _text = lru_cache(CACHED_STATEMENTS)(text)
@@ -48,10 +48,11 @@ _TODAY = select(TODAY)
 
 
 class Reader:
-    """Runs statements on one connection. Pass their parameters (``:name`` or ``bindparam``) as keyword arguments.
+    """Runs queries on one database connection.
 
-    A statement is SQL text or a Core expression. The parameters ``now`` and ``zone`` are supplied. In a Core UPDATE or INSERT,
-    SQLAlchemy writes each parameter that is named like a column to that column.
+    A statement is a SQL string or a Core expression. Pass its parameters (``:name`` or ``bindparam``) as keyword
+    arguments; ``now`` and ``zone`` are supplied automatically. Note that in a Core UPDATE or INSERT, SQLAlchemy writes
+    any parameter named like a column to that column.
     """
 
     now: datetime | None = None
@@ -61,26 +62,26 @@ class Reader:
         self.zone = zone
 
     async def rows(self, statement: Executable | str, /, **values: Any) -> Sequence[AnyRow]:
-        """Run ``statement`` and return all rows, if it has any."""
+        """Run ``statement`` and return all rows, or an empty list if it returns none."""
         result = await self._execute(statement, values)
         return result.all() if result.returns_rows else []
 
     async def row(self, statement: Executable | str, /, **values: Any) -> AnyRow | None:
-        """The first row of ``statement``, or None."""
+        """Run ``statement`` and return the first row, or None."""
         rows = await self.rows(statement, **values)
         return rows[0] if rows else None
 
     async def one(self, statement: Executable | str, /, **values: Any) -> AnyRow:
-        """The row of a statement that returns exactly one. Raises NoResultFound or MultipleResultsFound otherwise."""
+        """Run ``statement`` and return exactly one row, or raise ``NoResultFound`` or ``MultipleResultsFound``."""
         return (await self._execute(statement, values)).one()
 
     async def value(self, statement: Executable | str, /, **values: Any) -> Any:
-        """The first column of the first row, or None."""
+        """Run ``statement`` and return the first column of the first row, or None."""
         row = await self.row(statement, **values)
         return None if row is None else row[0]
 
     async def read_today(self) -> date:
-        """The calendar day of the procedure clock in the time zone of the organ."""
+        """Query the database clock for the current date in the association's time zone."""
         today: date = await self.value(_TODAY)
         return today
 
@@ -94,12 +95,13 @@ class Reader:
 
 
 class Transaction(Reader):
-    """A running transaction.
+    """An open database transaction, with methods for writing rows and publishing events.
 
-    - ``now``: the time of the procedure clock when the transaction began, in UTC.
+    - ``now``: the time at which the transaction began, in UTC, from the procedure clock (which tests can advance).
     - ``wakes``: the topics whose workers are woken after the commit.
-    - ``event_id``: the event that is being handled, if any.
-    - ``approval_request``: set by ``require_approval`` if a second officer must approve. The transaction is then never committed.
+    - ``event_id``: the id of the event being handled, if any.
+    - ``approval_request``: set by ``require_approval`` if a second officer must approve. The transaction is then never
+      committed.
     - ``approval``: the second officer's approval, if given.
     """
 
@@ -117,42 +119,45 @@ class Transaction(Reader):
         await self._execute(statement, values)
 
     async def add(self, table: Table, *rows: Mapping[str, Any]) -> None:
-        """Insert ``rows``. A row that exists already is an error.
+        """Insert ``rows`` into ``table``, failing if a row already exists.
 
-        Rows are dicts by column name. All must have the same columns.
+        Each row is a dict keyed by column name. All rows must have the same columns.
         """
         if rows:
             await self._connection.execute(_insert(table), rows)
 
     async def save(self, table: Table, *rows: Mapping[str, Any]) -> None:
-        """The same, but update the rows whose primary keys exist already, except for ``created_at``."""
+        """Upsert ``rows`` into ``table`` by primary key. An existing row's ``created_at`` is left unchanged."""
         if rows:
             await self._connection.execute(_upsert(table, frozenset(rows[0])), rows)
 
     def savepoint(self) -> AsyncTransaction:
-        """A context manager. If its block raises, only the changes of the block are rolled back."""
+        """Return a context manager for a savepoint. If the block raises, only its changes are rolled back."""
         return self._connection.begin_nested()
 
     async def start_over(self) -> None:
-        """Roll back, which releases all locks. The next statement begins a new transaction."""
+        """Roll back the transaction, releasing all locks. The next statement begins a new transaction."""
         await self._connection.rollback()
         self.approval_request = self.approval = None
 
     @property
     def today(self) -> date:
-        """The calendar day of ``now`` in the time zone of the organ."""
+        """The date of ``now`` in the association's time zone."""
         return civil_day(self.now, self.zone)
 
     async def read_clock(self) -> datetime:
-        """Update ``now``. Call it after waiting for a lock if the exact time of the action matters."""
+        """Refresh ``now`` from the database clock and return it.
+
+        Call this after waiting for a lock if the exact time of the action matters.
+        """
         self.now = await self.value("SELECT procedure_now()")
         return self.now
 
     async def publish(self, *events: Event) -> list[Envelope]:
         """Write ``events`` to the outbox and return their envelopes in the same order.
 
-        Each gets the next sequence number of its aggregate. Lock the aggregate first, so that its events are numbered in
-        the order of its changes.
+        Each gets the next sequence number of its aggregate. Lock the aggregate first, so that its events are numbered
+        in the order of its changes.
         """
         if not events:
             return []

@@ -1,8 +1,8 @@
-"""Wakes background workers when there is work for them, in this process and in others.
+"""Wake-up signals for background workers, within this process and across processes.
 
-A worker rests until something is due, or until a commit wakes it. Other processes get a PostgreSQL NOTIFY, which is sent
-after the commit: inside the transaction it would serialise all commits. Wake-ups can get lost, for example if a process is
-killed, so workers also look every two minutes.
+A worker sleeps until work is due or a commit wakes it. Other processes are signaled with a PostgreSQL NOTIFY, which is
+sent after the commit, because inside the transaction it would serialize all commits. Wake-ups can be lost, for example
+if a process is killed, so workers also poll every two minutes.
 """
 
 import asyncio
@@ -25,7 +25,10 @@ from shared.logs import get_logger
 log = get_logger(__name__)
 
 NOTIFY = text("SELECT pg_notify(topic, :sender) FROM unnest(CAST(:topics AS text[])) AS topic")
-"""``sender`` is the ``Wakeups`` that need not hear it, because its own workers are awake."""
+"""Statement that sends a NOTIFY for each topic.
+
+The ``sender`` payload lets the sending process ignore it, since its own workers are already awake.
+"""
 
 CALM_SECONDS = 1.0
 LOOK_SECONDS = 120.0
@@ -34,7 +37,7 @@ CLOCK_SECONDS = 1.0
 
 
 class Topic(StrEnum):
-    """What workers can be woken for: rows in a table, or changed deadlines."""
+    """The kinds of work for which a worker can be woken: new rows in a table, or changed deadlines."""
 
     OUTGOING_EVENTS = "outgoing_events"
     INCOMING_EVENTS = "incoming_events"
@@ -43,7 +46,7 @@ class Topic(StrEnum):
 
 
 class Alarm:
-    """Wakes one worker. A wake-up while it works ends its next rest at once."""
+    """A wake-up signal for one worker. If it fires while the worker is busy, the next ``sleep`` returns immediately."""
 
     def __init__(self) -> None:
         self._woken = asyncio.Event()
@@ -55,16 +58,16 @@ class Alarm:
     async def rest(
         self, seconds_until_due: Callable[[], Awaitable[float | None]], at_first: float = 0.0
     ) -> bool:
-        """Wait until something is due, or for a wake-up. Returns True after a wake-up.
+        """Sleep until work is due or the worker is woken. Return True if it was woken.
 
-        ``seconds_until_due`` returns None if nothing is. It is not called during the first seconds, ``at_first``, so that
-        busy workers need no further query.
+        ``seconds_until_due`` returns None if no work is scheduled. It is not called during the first ``initial_delay``
+        seconds, which saves busy workers a query.
         """
         seconds = at_first * random.uniform(0.8, 1.2)
         while not await _happens_within(self._woken, seconds):
             try:
                 due_in = await seconds_until_due()
-            except Exception as error:  # probably the database; the worker finds out
+            except Exception as error:  # probably a database outage, which the worker will hit too
                 log.info("next_work_unknown", fault=type(error).__name__)
                 return False
             if due_in is not None and due_in <= 0:
@@ -76,7 +79,7 @@ class Alarm:
 
 
 class Wakeups:
-    """Sends and receives the wake-ups of one process for one database."""
+    """Sends and receives worker wake-up signals for one process and one database, using LISTEN/NOTIFY."""
 
     def __init__(
         self, engine: AsyncEngine, read: Callable[[], AbstractAsyncContextManager[Any]]
@@ -89,21 +92,24 @@ class Wakeups:
         self._name = token_hex(8)
 
     def alarm(self, topic: Topic) -> Alarm:
-        """An alarm for a worker that looks after ``topic``. It rings as long as the worker keeps it."""
+        """Create an ``Alarm`` that wakes a worker for ``topic``. It stays subscribed as long as the worker references
+        it.
+        """
         alarm = Alarm()
         self._alarms[topic].add(alarm)
         return alarm
 
     def wake(self, topics: Collection[Topic]) -> None:
-        """Wake the workers for ``topics``. Call it after the commit."""
+        """Wake the workers for ``topics`` in this and other processes. Call this after the commit."""
         self._ring(topics)
         self._unsent.update(topics)
         self._has_unsent.set()
 
     async def notify_other_processes(self, pause_seconds: float = 0.0) -> None:
-        """Send wake-ups to other processes until cancelled, with a pause after each. It sends those of the pause together.
+        """Send queued wake-ups to other processes with NOTIFY until cancelled.
 
-        Raises an exception if the database is away. The wake-ups wait for the next call.
+        Wait ``pause_seconds`` after each send, batching the wake-ups that accumulate. If the database is unavailable,
+        the exception propagates and the wake-ups stay queued for the next call.
         """
         while True:
             await self._has_unsent.wait()
@@ -119,7 +125,9 @@ class Wakeups:
             await asyncio.sleep(pause_seconds)
 
     async def watch_clock(self, read: Callable[[], float] = time.time) -> None:
-        """Wake all workers when the machine's clock jumps, until cancelled. It does so when a suspended machine resumes."""
+        """Wake all workers whenever the system clock jumps, as when a suspended machine resumes. Runs until
+        cancelled.
+        """
         loop = asyncio.get_running_loop()
         ahead = read() - loop.time()
         while True:
@@ -129,7 +137,7 @@ class Wakeups:
                 self._ring(Topic)
 
     async def listen(self, topics: Collection[Topic]) -> None:
-        """Receive wake-ups for ``topics`` from other processes until cancelled. Raises an exception if the connection ends."""
+        """Receive wake-ups for ``topics`` from other processes until cancelled. Raise if the connection is lost."""
         ended = asyncio.Event()
         async with self._engine.connect() as db:
             driver: Any = (await db.get_raw_connection()).driver_connection
@@ -137,9 +145,9 @@ class Wakeups:
             try:
                 for topic in topics:
                     await driver.add_listener(topic.value, self._on_notify)
-                self._ring(topics)  # for the wake-ups that it has missed
+                self._ring(topics)  # wake-ups may have been missed while disconnected
                 while not await _happens_within(ended, LOOK_SECONDS):
-                    # a connection that a firewall has dropped does not end by itself
+                    # Ping, because a connection dropped by a firewall would otherwise go unnoticed.
                     await driver.execute("SELECT", timeout=ANSWER_SECONDS)
                 raise ConnectionError("the database ended the connection for wake-ups")
             finally:

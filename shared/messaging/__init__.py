@@ -1,1 +1,1 @@
-"""Messaging between services: the outbox relay, the bus, the event inbox and its handler, replays."""
+"""Messaging between services: the outbox relay, the message bus, the event inbox, event handlers and replays."""

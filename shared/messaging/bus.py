@@ -1,4 +1,4 @@
-"""The interface of the message bus. There are two implementations: RabbitMQ and an in-process bus."""
+"""The message bus interface, implemented by RabbitMQ and by an in-process bus."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -7,25 +7,28 @@ from typing import Protocol
 
 
 class Consumer(Protocol):
-    """Receives the messages for a service."""
+    """The interface through which the message bus delivers messages to a service."""
 
     async def ingest(self, bodies: Sequence[bytes]) -> None:
-        """Store a batch of messages. If it raises, none of them is acknowledged, and they come again."""
+        """Store a batch of messages. If this raises, none of them is acknowledged and all are redelivered."""
 
     async def store_and_handle(self, bodies: Sequence[bytes]) -> None:
-        """Store a batch and, if it is small, also handle it. Only for a bus whose publishers do not wait for this call."""
+        """Store a batch of messages and, if it is small, also run their event handlers.
+
+        Use this only on a bus whose publishers do not wait for the call to return.
+        """
         await self.ingest(bodies)
 
     async def ingest_in_doubt(self, body: bytes) -> None:
-        """Store a message that was delivered before, perhaps to a process that it ended."""
+        """Store a redelivered message, which may have crashed the process that received it before."""
         await self.ingest([body])
 
 
 @dataclass(frozen=True, slots=True)
 class Message:
-    """A message to publish. It is routed by ``routing_key``, or only to the queue of the service ``to`` if that is set.
+    """A message to publish, routed by ``routing_key`` or, if ``to`` is set, only to that service's queue.
 
-    The broker reports a ``mandatory`` message as unroutable if no queue gets it.
+    The broker reports a ``mandatory`` message as unroutable if no queue receives it.
     """
 
     id: str
@@ -45,32 +48,35 @@ class PublishResult(StrEnum):
 
 
 class BusUnavailable(ConnectionError):
-    """There is no connection to the bus."""
+    """Raised when there is no connection to the message bus."""
 
 
 class Bus(Protocol):
-    """Delivers messages at least once. The messages of one ``publish`` call arrive in order."""
+    """A message bus with at-least-once delivery. The messages of one ``publish`` call arrive in order."""
 
     async def ready(self) -> None:
-        """Connect if necessary. Raises BusUnavailable. Call it before you begin a transaction."""
+        """Connect to the bus if necessary, or raise ``BusUnavailable``. Call this before beginning a transaction."""
 
     async def publish(self, messages: Sequence[Message]) -> list[PublishResult]:
-        """Publish messages in order and return one result for each. ``accepted``: all bound queues have stored it."""
+        """Publish messages in order and return one result for each.
+
+        ``accepted`` means that all bound queues have stored the message.
+        """
 
     async def consume(self, service: str, bindings: Sequence[str], consumer: Consumer) -> None:
-        """Pass the messages for ``service`` to ``consumer`` until cancelled. Raises an exception if the connection fails."""
+        """Deliver the messages for ``service`` to ``consumer`` until cancelled. Raise if the connection fails."""
 
     async def close(self) -> None:
         """Close all connections."""
 
 
 def direct_key(service: str) -> str:
-    """The routing key for messages to a single service."""
+    """Return the routing key that addresses a message to a single service."""
     return f"to.{service}"
 
 
 def topic_matches(binding: str, routing_key: str) -> bool:
-    """Whether ``binding`` matches ``routing_key``. Of the AMQP wildcards only ``#`` at the end is supported."""
+    """Check whether ``binding`` matches ``routing_key``. The only supported AMQP wildcard is a trailing ``#``."""
     if binding.endswith(".#"):
         return routing_key.startswith(binding[:-1]) or routing_key == binding[:-2]
     return binding == routing_key

@@ -1,4 +1,4 @@
-"""Handles the events in the event inbox: exactly once, and in order for each aggregate."""
+"""Dispatch of inbox events to their handlers: exactly once, and in order within each aggregate."""
 
 import json
 import random
@@ -26,23 +26,24 @@ FOLLOWERS = 50
 EVENTS = 1000
 POLL_SECONDS, LOOK_AGAIN_SECONDS = 1.0, 0.05
 RETRY_SECONDS = (1, 5, 30, 120, 600, *(3600,) * 72)
-"""The backoff before each retry, with a jitter of 20 %. After the last retry the event is marked as dead.
+"""The delay in seconds before each retry, applied with 20% jitter. After the last retry, the event is marked dead.
 
-This takes three days, because the cause may be another service that is away over a weekend.
+The retries span three days, because the cause may be another service that is down over a weekend.
 """
 
 _DUE_AT = due_at(1.2 * max(RETRY_SECONDS), "e")
 
 
 Aggregate: TypeAlias = tuple[str, str]
-"""The publisher and the id of an aggregate."""
+"""The key of an aggregate: the publishing service and the aggregate id."""
 
 
 @dataclass(frozen=True, slots=True)
 class Incoming:
-    """An event in the inbox that is not handled yet. ``is_due`` is False while it waits for a retry.
+    """An unhandled event in the event inbox.
 
-    ``follows`` is the sequence number that must be handled before.
+    ``follows`` is the sequence number of the event that must be handled first. ``is_due`` is False while the event
+    waits for a retry.
     """
 
     source: str
@@ -57,16 +58,16 @@ class Incoming:
 
     @property
     def aggregate(self) -> Aggregate:
-        """The aggregate of the event. Its events are handled in order."""
+        """The key of the event's aggregate, within which events are handled in order."""
         return self.source, self.aggregate_id
 
 
 @dataclass(frozen=True, slots=True)
 class EventHandler:
-    """What a service does when it receives an event.
+    """A callback that a service runs for incoming events.
 
-    With ``at_once``, ``handle`` gets all its events of a batch in one call, before the other event handlers run. Use it only if
-    the order relative to other events does not matter.
+    With ``at_once``, ``handle`` receives all matching events of a batch in one call, before the other handlers run. Use
+    this only if the order relative to other events does not matter.
     """
 
     handle: Callable[[Transaction, Sequence[Any]], Awaitable[object]]
@@ -74,7 +75,7 @@ class EventHandler:
 
 
 def each(handle_one: Callable[[Transaction, Any], Awaitable[None]]) -> EventHandler:
-    """An event handler that calls ``handle_one`` for each event."""
+    """Create an event handler that calls ``handle_one`` for each event."""
 
     async def handle(tx: Transaction, events: Sequence[Any]) -> None:
         for event in events:
@@ -101,11 +102,14 @@ _SECONDS_UNTIL_DUE = text(
     FROM incoming_events AS e WHERE status = 'pending'
     """  # noqa: S608 - no user input
 )
-"""Events that wait for an earlier one count as due, because another process may be handling that one."""
+"""Query for the seconds until the next pending inbox event is due.
+
+Events blocked by an earlier event count as due, because another process may be handling the earlier one.
+"""
 
 
 class EventDispatcher:
-    """Runs the event handlers of a service to its incoming events. Several processes can do so at the same time."""
+    """Runs a service's event handlers on the events in its inbox. Safe to run in several processes at once."""
 
     def __init__(self, database: Database, handlers: EventHandlers) -> None:
         self._database = database
@@ -115,20 +119,22 @@ class EventDispatcher:
         self._alarm = database.wakeups.alarm(Topic.INCOMING_EVENTS)
 
     async def run(self) -> None:
-        """Handle events until cancelled.
+        """Handle inbox events until cancelled.
 
-        While events wait, it polls at short, growing intervals, because another process may have locked their aggregates.
-        Raises an exception if the database is away. The events are still there.
+        While events are pending, poll at short, increasing intervals, because another process may have locked their
+        aggregates. If the database is unavailable, the exception propagates and the events stay in the inbox.
         """
         pause = POLL_SECONDS
         while True:
             handled = await self.handle_waiting()
-            if handled < FOLLOWERS:  # otherwise more events may be waiting
+            if handled < FOLLOWERS:  # otherwise more may be pending
                 is_woken = await self._alarm.rest(self._seconds_until_due, pause)
                 pause = LOOK_AGAIN_SECONDS if is_woken else min(2 * pause, POLL_SECONDS)
 
     async def handle_waiting(self) -> int:
-        """Handle one batch of events and return their number. If one of them fails, handle them one by one."""
+        """Handle one batch of pending events and return their number. If the batch fails, retry the events one by
+        one.
+        """
         try:
             return await self._handle(self._all_at_once)
         except Exception as error:
@@ -136,11 +142,11 @@ class EventDispatcher:
             return await self._handle(self._one_by_one)
 
     def unknown_types(self, events: Iterable[Incoming]) -> list[str]:
-        """The types of those ``events`` that are kept for a release that understands them."""
+        """Return the types of the ``events`` that this release does not understand and retains for a later release."""
         return [event.type for event in events if event.type not in self._understood]
 
     async def dispatch(self, tx: Transaction, events: Sequence[Incoming]) -> None:
-        """Run the handlers for ``events`` in order. Passes on exceptions, so that the transaction is rolled back."""
+        """Run the handlers for ``events`` in order. Exceptions propagate, so that the transaction is rolled back."""
         known = [(row, event) for row in events if (event := self._event(row)) is not None]
         together: dict[EventHandler, list[Event]] = defaultdict(list)
         for _, event in known:
@@ -162,7 +168,7 @@ class EventDispatcher:
             claimed = await tx.rows(_CLAIM, aggregates=AGGREGATES)
             if not claimed:
                 return 0
-            # Kept plans are from when the tables were empty. With them, each of many batches would read whole tables.
+            # Cached query plans may date from when the tables were empty, and would make every batch scan whole tables.
             await tx.run("SELECT set_config('plan_cache_mode', 'force_custom_plan', true)")
             handled = {(row.source, row.aggregate_id): row.handled for row in claimed}
             runs = _contiguous_runs(handled, await _next_of(tx, handled))
@@ -184,7 +190,7 @@ class EventDispatcher:
                         if (event := self._event(row)) is not None:
                             await _handle(tx, row, event, self._handlers[type(event)])
                 except NotFound as refusal:
-                    # An event of another aggregate may not have arrived yet.
+                    # The handler may depend on an event of another aggregate that has not arrived yet.
                     await _retry_later(tx, row, refusal.code)
                     break
                 except Refusal as refusal:
@@ -202,14 +208,14 @@ class EventDispatcher:
         return count
 
     def _event(self, row: Incoming) -> Event | None:
-        """The event in ``row``, or None if there is no handler for it."""
+        """Parse the event in an inbox row, or return None if its type has no handler."""
         event = self._events.get(row.type)
         return None if event is None else event.model_validate(json.loads(row.body)["data"])
 
 
 @dataclass(slots=True)
 class _Run:
-    """The next events of one aggregate, without gaps. ``handled`` is the sequence number of the last one."""
+    """The next consecutive events of one aggregate. ``handled`` is the sequence number of the last of them."""
 
     handled: int
     rows: list[Incoming]
@@ -282,9 +288,9 @@ async def _settle(
     error: str | None = None,
     unknown: Sequence[str] = (),
 ) -> None:
-    """Set the final status of the events, so that the next ones of their aggregates can be handled.
+    """Set the final status of inbox events, which unblocks the next events of their aggregates.
 
-    Those of ``unknown`` types are kept for a later release.
+    Events whose type is in ``unknown`` are marked as not understood, so that a later release can handle them.
     """
     await tx.run(
         """

@@ -1,7 +1,7 @@
 """Stores messages from the bus in the event inbox before they are acknowledged.
 
-Duplicates are ignored. Messages that are not valid events are stored as poison messages. A small batch is stored and
-handled in one transaction, which saves a commit. If that fails, the batch is only stored, and the handler handles it later.
+Duplicates are ignored, and invalid events are stored as poison messages. A small batch is stored and handled in one
+transaction, which saves a commit. If that fails, the batch is only stored, and the dispatcher handles it later.
 """
 
 import asyncio
@@ -25,10 +25,10 @@ from shared.messaging.handler import Aggregate, EventDispatcher, Incoming
 log = get_logger(__name__)
 
 PROMPT = 20
-"""The maximum size of a batch that is handled at once. A larger one means that this service has a backlog."""
+"""Maximum size of a batch that is handled immediately on receipt. A larger batch indicates a backlog."""
 
 MOST_TRIES = 3
-"""How many processes a message can end before it is put aside."""
+"""Maximum number of process crashes that a message can cause before it is quarantined as a poison message."""
 
 _ARRIVED = """
     arrived AS (
@@ -42,9 +42,10 @@ _ARRIVED = """
 
 
 class Ingestor:
-    """The consumer of a service. The bus acknowledges messages after its methods return.
+    """The message bus consumer that writes a service's incoming messages to its event inbox.
 
-    ``may_begin``: it takes in no message before this is set.
+    The bus acknowledges messages after these methods return. If ``may_begin`` is given, ingestion waits until it is
+    set.
     """
 
     def __init__(
@@ -61,13 +62,19 @@ class Ingestor:
         self._tried: set[str] = set()
 
     async def store_and_handle(self, bodies: Sequence[bytes]) -> None:
-        """Store ``bodies``. If they are few and no earlier event is missing, also handle them in the same transaction."""
+        """Store messages in the event inbox, and also handle them in the same transaction if possible.
+
+        That requires a small batch with no earlier event missing.
+        """
         await self._begin()
         if len(bodies) > PROMPT or not await self._handle_promptly(bodies):
             await self.ingest(bodies)
 
     async def ingest(self, bodies: Sequence[bytes]) -> None:
-        """Store ``bodies`` in one transaction, each event once. Store invalid messages as poison, with the reason."""
+        """Store messages in the event inbox in one transaction, skipping duplicates.
+
+        Invalid messages are stored as poison messages, with the reason.
+        """
         await self._begin()
         try:
             async with self._database.begin_untimed() as tx:
@@ -78,10 +85,10 @@ class Ingestor:
             await self._ingest_singly(bodies, type(driver_error(error)).__name__)
 
     async def ingest_in_doubt(self, body: bytes) -> None:
-        """Store a message that was delivered before, or put it aside if it ended ``MOST_TRIES`` processes.
+        """Store a redelivered message, or quarantine it as poison if it has crashed ``MAX_CRASHES`` processes.
 
-        Most messages come again because a connection was lost. So only a try that neither succeeds nor fails counts: it is
-        recorded before it begins, and the record is deleted afterwards.
+        Most redeliveries are caused by a lost connection, so only attempts that neither succeed nor raise are counted:
+        each attempt is recorded before it begins, and the record is deleted afterwards.
         """
         sha256 = hashlib.sha256(body).hexdigest()
         if sha256 not in self._tried:
@@ -124,7 +131,7 @@ class Ingestor:
             await _store_poison(tx, [(bodies[0], f"the database refuses its values: {reason}")])
 
     async def _handle_promptly(self, bodies: Sequence[bytes]) -> bool:
-        """Store and handle all messages in one transaction. False if that failed; then nothing has changed."""
+        """Store and handle all messages in one transaction. On failure, roll back and return False."""
         try:
             events = [_decode(body) for body in bodies]
             async with self._database.begin_untimed() as tx:
@@ -136,7 +143,7 @@ class Ingestor:
         except DBAPIError as error:
             log.warning("events_not_handled_promptly", fault=type(driver_error(error)).__name__)
             return False
-        except Exception as error:  # in the handler for one of the events
+        except Exception as error:  # raised by an event handler
             log.info("events_not_handled_promptly", fault=type(error).__name__)
             return False
         return True
@@ -159,7 +166,10 @@ _STORE = text(
     SELECT event_id FROM stored
     """  # noqa: S608 - no user input
 )
-"""Inserts the events, then the new aggregates, both sorted by key, so that concurrent transactions cannot deadlock."""
+"""Statement that inserts events into the inbox, followed by their new aggregates.
+
+Both are inserted in key order, so that concurrent transactions cannot deadlock.
+"""
 
 _FIND = text(
     f"""
@@ -171,11 +181,17 @@ _FIND = text(
     SELECT event_id FROM incoming_events JOIN arrived USING (source, event_id)
     """  # noqa: S608 - no user input
 )
-"""Returns the events that were stored before. A replay can leave out earlier events, for which they then need not wait."""
+"""Statement that returns the ids of the received events that are already in the inbox.
+
+It also lowers their ``follows``, so that they do not wait for earlier events that a replay has omitted.
+"""
 
 
 async def take_in(tx: Transaction, bodies: Sequence[bytes]) -> int:
-    """Store ``bodies``, each event once, and invalid messages as poison. Returns the number of duplicates."""
+    """Store messages in the event inbox, skipping duplicates, and return the number of duplicates.
+
+    Invalid messages are stored as poison messages.
+    """
     events: dict[str, tuple[Incoming, bytes]] = {}
     poison: list[tuple[bytes, str]] = []
     for body in bodies:
@@ -198,11 +214,14 @@ async def take_in(tx: Transaction, bodies: Sequence[bytes]) -> int:
 
 
 class _Poison(Exception):
-    """The message is not a valid event."""
+    """Raised when a message is not a valid event."""
 
 
 class _NotNext(Exception):
-    """An event is a duplicate or not the next one of its aggregate, or another process has locked the aggregate."""
+    """Raised when an event cannot be handled immediately on receipt.
+
+    The event is a duplicate or out of sequence, or another process has locked its aggregate.
+    """
 
 
 def _decode(body: bytes) -> Incoming:
@@ -273,19 +292,20 @@ _STORE_AS_HANDLED = text(
     FROM (SELECT source, aggregate_id, 0 AS handled FROM made UNION ALL SELECT * FROM known) AS held
     """  # noqa: S608 - no user input
 )
-"""Inserts the events as handled. Returns the last handled sequence number of each aggregate before that.
+"""Statement that inserts events as already handled and returns each aggregate's previous sequence number.
 
-The result leaves out aggregates that are locked by another process or have pending events. It inserts in the same order as
-``_STORE``.
+Aggregates that are locked by another process or have pending events are omitted from the result. Rows are inserted in
+the same order as in ``_STORE``.
 """
 
 
 async def _store_as_handled(
     tx: Transaction, events: Sequence[Incoming], unknown: Sequence[str]
 ) -> None:
-    """Store ``events`` with the status ``done``. The caller must handle them in the same transaction. Raises _NotNext.
+    """Store ``events`` in the inbox with the status ``done``. The caller must handle them in the same transaction.
 
-    Those of ``unknown`` types are kept for a later release.
+    Raise ``_NotNext`` unless each event is the next one of its aggregate. Events whose type is in ``unknown`` are
+    marked as not understood, so that a later release can handle them.
     """
     rows = await tx.rows(_STORE_AS_HANDLED, unknown=unknown, **_columns(events))
     if not rows or rows[0].stored < len(events):

@@ -1,4 +1,4 @@
-"""The message bus for services that run in one process."""
+"""The in-process message bus, used when all services run in one process."""
 
 import asyncio
 from collections.abc import Mapping, Sequence
@@ -10,10 +10,11 @@ log = get_logger(__name__)
 
 
 class MemoryBus:
-    """Passes messages directly to the consumers. ``publish`` returns after they have stored them.
+    """An in-process message bus that calls consumers directly. ``publish`` returns once they have stored the messages.
 
-    ``expected``: the bindings of services whose messages must wait with the sender while they do not consume, as when the
-    process ends. Otherwise a message would count as published if only the other services got it.
+    ``expected`` maps service names to their bindings. While such a service is not consuming, as during shutdown, its
+    messages stay in the sender's outbox. Otherwise a message would count as published although only the other services
+    received it.
     """
 
     def __init__(self, expected: Mapping[str, Sequence[str]] = {}) -> None:
@@ -24,10 +25,12 @@ class MemoryBus:
         self._listeners: dict[str, tuple[tuple[str, ...], Consumer | None]] = {**self._absent}
 
     async def ready(self) -> None:
-        """Return at once: there is no connection."""
+        """Do nothing, because the in-process bus needs no connection."""
 
     async def publish(self, messages: Sequence[Message]) -> list[PublishResult]:
-        """Pass the messages to all services bound to them. If a service fails, the result of its messages is ``unknown``."""
+        """Deliver messages to all subscribed services. If a service fails, the result for its messages is
+        ``unknown``.
+        """
         outcomes = [
             PublishResult.ACCEPTED
             if self._routes(m) or not m.mandatory
@@ -39,12 +42,12 @@ class MemoryBus:
             if not share:
                 continue
             if not await _is_stored(service, consumer, [messages[i].body for i in share]):
-                for i in share:  # the relay publishes these messages again
+                for i in share:  # the relay will retry these messages
                     outcomes[i] = PublishResult.UNKNOWN
         return outcomes
 
     async def consume(self, service: str, bindings: Sequence[str], consumer: Consumer) -> None:
-        """Register ``consumer`` until cancelled."""
+        """Subscribe ``consumer`` to the messages for ``service`` until cancelled."""
         self._listeners[service] = ((*bindings, direct_key(service)), consumer)
         try:
             await asyncio.Event().wait()
@@ -54,7 +57,7 @@ class MemoryBus:
                 self._listeners[service] = self._absent[service]
 
     async def close(self) -> None:
-        """Do nothing: there is no connection."""
+        """Do nothing, because the in-process bus has no connection to close."""
 
     def _routes(self, message: Message) -> list[str]:
         key = direct_key(message.to) if message.to else message.routing_key

@@ -1,7 +1,7 @@
-"""The message bus on RabbitMQ, with quorum queues and publisher confirms.
+"""The RabbitMQ message bus, using quorum queues and publisher confirms.
 
-After a timeout the result of a publish is unknown, and the connection is closed. On the same channel, the late confirm of
-the first attempt could be mistaken for that of the next one.
+If a publish times out, its result is unknown and the connection is closed. On the same channel, a late confirm for the
+first attempt could be mistaken for the confirm of the next one.
 """
 
 import asyncio
@@ -34,33 +34,33 @@ BATCH_SECONDS = 10
 HEARTBEAT_SECONDS = 10
 PREFETCH = 500
 SUBSCRIPTION_SECONDS = 300
-"""When a consumer subscribes again.
+"""The interval at which a consumer renews its subscription.
 
-If a queue is deleted and declared again at once, the broker moves the subscription to the new queue without a word. But the
-new queue has no bindings to events, or delivers nothing.
+If a queue is deleted and immediately redeclared, the broker silently moves the subscription to the new queue, which
+then has no event bindings or delivers nothing.
 """
 
 Arrived: TypeAlias = "asyncio.Queue[DeliveredMessage | BusUnavailable | None]"
-"""Messages that were delivered but not consumed yet. An exception ends the subscription, None renews it.
+"""A queue of delivered messages awaiting processing. An exception item ends the subscription, and None renews it.
 
-Frequent operations use aiormq directly, because the message objects of aio-pika would double their cost.
+Hot paths use aiormq directly, because aio-pika's message objects would double their cost.
 """
 
 _LOST = (AMQPError, ChannelInvalidStateError, ConnectionError, OSError, RuntimeError)
 
 
 def queue_name(service: str) -> str:
-    """The name of the queue of ``service``."""
+    """Return the name of the service's RabbitMQ queue."""
     return f"{service}.events.v1"
 
 
 def dead_letter_queue_name(service: str) -> str:
-    """The name of the dead letter queue of ``service``. It gets messages that were redelivered too often."""
+    """Return the name of the service's dead letter queue, which receives messages that were redelivered too often."""
     return f"{queue_name(service)}.dlq"
 
 
 class RabbitBus:
-    """A bus with one connection for publishing and one for each consumer."""
+    """A RabbitMQ message bus with one connection for publishing and one for each consumer."""
 
     def __init__(
         self,
@@ -78,7 +78,7 @@ class RabbitBus:
         self._connecting = asyncio.Lock()
 
     async def ready(self) -> None:
-        """Connect if necessary. Raises BusUnavailable if the broker does not respond in time."""
+        """Connect to the broker if necessary. Raise ``BusUnavailable`` if it does not respond in time."""
         async with self._connecting:
             if self._channel is not None and not self._channel.is_closed:
                 return
@@ -119,15 +119,15 @@ class RabbitBus:
         return outcomes
 
     async def consume(self, service: str, bindings: Sequence[str], consumer: Consumer) -> None:
-        """Consume the queue and the dead letters of ``service`` until cancelled.
+        """Consume the service's queue and its dead letter queue until cancelled.
 
-        Raises an exception if the connection fails. The broker then delivers again what was not acknowledged.
+        Raise if the connection fails. The broker then redelivers all unacknowledged messages.
         """
         while True:
             await self._subscribe(service, bindings, consumer)
 
     async def close(self) -> None:
-        """Close the connection for publishing. Consumers close theirs when they are cancelled."""
+        """Close the publishing connection. Consumers close their own connections when they are cancelled."""
         await self._drop()
 
     async def _subscribe(self, service: str, bindings: Sequence[str], consumer: Consumer) -> None:
@@ -158,7 +158,10 @@ class RabbitBus:
 
 
 def _end_if_cancelled() -> None:
-    """Raises CancelledError if the present task was cancelled. aiormq can answer that with another exception, or with none."""
+    """Raise ``CancelledError`` if the current task has been cancelled.
+
+    aiormq can swallow a cancellation or turn it into a different exception.
+    """
     task = asyncio.current_task()
     if task is not None and task.cancelling():
         raise asyncio.CancelledError
@@ -188,9 +191,9 @@ async def _publish_one(frames: FrameChannel, message: Message) -> PublishResult:
 
 
 async def declare_topology(url: str, services: Sequence[str], *, delivery_limit: int = 50) -> None:
-    """Declare the exchanges and queues. A deployment job runs this as a user with the permission to configure them.
+    """Declare the RabbitMQ exchanges and queues. A deployment job runs this as a user with configure permission.
 
-    Without the strategy ``at-least-once`` and the overflow mode ``reject-publish``, dead-lettering can lose messages.
+    Dead-lettering can lose messages without the ``at-least-once`` strategy and the ``reject-publish`` overflow mode.
     """
     connection = await _connect(url)
     try:
@@ -221,15 +224,15 @@ async def declare_topology(url: str, services: Sequence[str], *, delivery_limit:
 
 
 async def consumers_of_queues(url: str, services: Sequence[str]) -> dict[str, int | None]:
-    """How many consumers each queue of ``services`` has, by its name. None if ``declare_topology`` has not made it.
+    """Return the number of consumers of each of the services' queues, keyed by queue name.
 
-    Raises an exception without a connection.
+    The value is None for a queue that ``declare_topology`` has not created. Raise if the broker is unreachable.
     """
     found: dict[str, int | None] = {}
     connection = await _connect(url)
     try:
         for name in [make(s) for s in services for make in (queue_name, dead_letter_queue_name)]:
-            channel = await connection.channel()  # a missing queue closes it
+            channel = await connection.channel()  # a missing queue closes the channel
             try:
                 queue = await channel.declare_queue(name, passive=True)
             except ChannelNotFoundEntity:
@@ -268,12 +271,15 @@ async def _deliver(channel: AbstractChannel, queue: str, arrived: Arrived) -> No
 
 
 def _end(arrived: Arrived, _sender: object, reason: object = None) -> None:
-    """End the subscription. ``reason``: why the broker closed the connection or the channel."""
+    """Signal that the subscription has ended. ``reason`` is why the broker closed the connection or channel."""
     arrived.put_nowait(BusUnavailable(str(reason or "the broker ended the subscription")))
 
 
 async def _take(consumer: Consumer, batch: Sequence[DeliveredMessage]) -> None:
-    """Store the messages and acknowledge them. Those that come again are stored one by one, as one can end this process."""
+    """Store a batch of messages and acknowledge them.
+
+    Redelivered messages are stored one at a time, because any of them might crash this process.
+    """
     first_time = []
     for message in batch:
         if message.redelivered or message.exchange == DEAD_LETTER_EXCHANGE:
@@ -292,10 +298,10 @@ async def _acknowledge(message: DeliveredMessage, *, multiple: bool = False) -> 
 
 
 async def _insist(store: Callable[[], Awaitable[None]]) -> None:
-    """Call ``store`` until it succeeds.
+    """Retry ``store`` with backoff until it succeeds.
 
-    If the connection were closed instead, the broker would count each attempt against the messages, although it is the
-    database that fails.
+    Closing the connection instead would make the broker count each attempt against the messages' delivery limit,
+    although the failure is in the database.
     """
     while True:
         try:
@@ -306,7 +312,10 @@ async def _insist(store: Callable[[], Awaitable[None]]) -> None:
 
 
 async def _next_batch(arrived: Arrived, most: int) -> list[DeliveredMessage] | None:
-    """Up to ``most`` messages. None if the subscription is to be renewed. Raises BusUnavailable if it ended."""
+    """Wait for delivered messages and return up to ``max_size`` of them.
+
+    Return None if the subscription must be renewed. Raise ``BusUnavailable`` if it has ended.
+    """
     _end_if_cancelled()
     batch: list[DeliveredMessage] = []
     item = await arrived.get()

@@ -1,4 +1,7 @@
-"""Publishes the events in the outbox: at least once, and in order for each aggregate. Several relays can run."""
+"""The outbox relay, which publishes stored events at least once and in order within each aggregate.
+
+Several relays can run concurrently.
+"""
 
 from collections.abc import Callable, Sequence
 from typing import Any
@@ -52,10 +55,11 @@ _SECONDS_UNTIL_DUE = text(
 
 
 class Relay:
-    """Publishes the outbox of a service.
+    """Publishes the events in a service's outbox to the message bus.
 
-    ``has_consumer(type)``: whether a service of this deployment consumes the event type. If so, an event that gets into no queue
-    is retried. ``reached`` is called between publishing and commit, so that tests can simulate a crash there.
+    ``has_consumer(type)`` returns whether any service in this deployment consumes the event type. If so, an event that
+    reaches no queue is retried. ``reached`` is a hook called between publishing and committing, so that tests can
+    simulate a crash there.
     """
 
     def __init__(
@@ -73,13 +77,13 @@ class Relay:
         self._alarm = database.wakeups.alarm(Topic.OUTGOING_EVENTS)
 
     async def run(self) -> None:
-        """Publish events until cancelled: after each wake-up, and when a failed event is due again.
+        """Publish outbox events until cancelled, after each wake-up and whenever a retry is due.
 
-        Raises an exception if the broker or the database is away. The events are still there.
+        If the broker or the database is unavailable, the exception propagates and the events stay in the outbox.
         """
         while True:
             moved = await self.publish_waiting()
-            if moved < min(HEADS, FOLLOWERS):  # otherwise more events may be waiting
+            if moved < min(HEADS, FOLLOWERS):  # otherwise more may be pending
                 await self._alarm.rest(self._seconds_until_due, CALM_SECONDS)
 
     async def _seconds_until_due(self) -> float | None:
@@ -88,12 +92,14 @@ class Relay:
         return seconds
 
     async def publish_waiting(self) -> int:
-        """Publish one batch of events and one of replays. Returns the number that the bus accepted."""
+        """Publish one batch of outbox events and one batch of replayed events. Return the number that the bus
+        accepted.
+        """
         moved, replays_wait = await self._publish_events()
         return moved + (await self._publish_replays() if replays_wait else 0)
 
     async def _publish_events(self) -> tuple[int, bool]:
-        """Returns the number of accepted events, and whether replays may be waiting."""
+        """Publish one batch of outbox events. Return the number accepted, and whether replays may be pending."""
         await self._bus.ready()
         async with self._database.begin_untimed() as tx:
             rows = await tx.rows(_CLAIM, heads=HEADS, followers=FOLLOWERS)
@@ -106,7 +112,7 @@ class Relay:
                 ]
             )
             self._reached("after_confirm")
-            if not _UNCONFIRMED.isdisjoint(outcomes):  # for example if it has no memory left
+            if not _UNCONFIRMED.isdisjoint(outcomes):  # the broker may be out of memory
                 part_failed(BusUnavailable("the broker does not confirm events"))
             return await _note_outcomes(tx, rows, outcomes), rows[0].replays_wait
 
@@ -131,7 +137,7 @@ class Relay:
             )
             finished = []
             for row, outcome in zip(batch, outcomes, strict=True):
-                # a service without a queue requests the replay again when it has one
+                # Drop unroutable replays: a service without a queue requests the replay again once it has one.
                 if outcome not in (PublishResult.ACCEPTED, PublishResult.UNROUTABLE):
                     break
                 finished.append(row.position)
@@ -176,7 +182,7 @@ async def _note_outcomes(
             error=outcome.value,
         )
     if published:
-        # Does not wait until the commit is on disk. If the database crashes and loses it, the events are published again.
+        # Commit asynchronously. If a database crash loses the commit, the events are simply published again.
         await tx.run(
             """
             UPDATE outgoing_events SET published_at = clock_timestamp(), last_error = NULL

@@ -1,4 +1,4 @@
-"""Replays: request missing events from their publishers, and publish events again for a service that requests them."""
+"""Event replay: requesting missing events from their publishers, and republishing events on request."""
 
 from datetime import datetime, timedelta
 
@@ -20,14 +20,14 @@ from shared.messaging.handler import EventHandlers, each
 log = get_logger(__name__)
 
 GAP = timedelta(seconds=60)
-"""How long to wait for a missing event before requesting it, and for a response before requesting it again."""
+"""How long to wait for a missing event before requesting a replay, and before repeating that request."""
 
 
 _ANY_RULEBOOK = select(rulebooks.c.version).limit(1)
 
 
 def answers_of(publisher: str) -> EventHandlers:
-    """The event handlers of ``publisher`` to replay requests of other services."""
+    """Return the event handlers with which the service ``publisher`` serves other services' replay requests."""
 
     async def answer(tx: Transaction, request: ReplayRequested) -> None:
         if request.publisher == publisher:
@@ -42,8 +42,8 @@ def answers_of(publisher: str) -> EventHandlers:
 
 
 async def replay_events(tx: Transaction, request: ReplayRequested) -> None:
-    """Put the requested events into the table ``outgoing_replays``, as far as they still exist. Only the asker gets them."""
-    # Who asks for the register from its first version also gets the events about officers.
+    """Queue the requested events that still exist in ``outgoing_replays``, addressed only to the requesting service."""
+    # A request for the member register from version 1 also replays the officer events.
     await tx.run(
         """
         INSERT INTO outgoing_replays (asker, event_id, type, body)
@@ -89,16 +89,16 @@ _GAPS = text(
     RETURNING a.source, a.aggregate_id, a.handled
     """  # noqa: S608 - no user input
 )
-"""Returns the aggregates with a missing event, and records that it is now requested.
+"""Statement that returns the aggregates with a missing event and records the time of the replay request.
 
-It begins with the events that wait, because they are few, and the aggregates can be as many as the members.
+It starts from the pending events, because they are few, whereas there can be as many aggregates as members.
 """
 
 
 async def request_missing_events(
     tx: Transaction, service: str, request: type[ReplayRequested], gap: timedelta = GAP
 ) -> int:
-    """Request the missing events of aggregates whose later events have arrived. Returns the number of requests."""
+    """Request a replay for each aggregate that has a gap in its event sequence. Return the number of requests."""
     rows = await tx.rows(_GAPS, gap=gap)
     await tx.publish(
         *(
@@ -124,11 +124,11 @@ _NEXT_GAP = text(
     WHERE e.status = 'pending' AND e.follows > a.handled
     """  # noqa: S608 - no user input
 )
-"""A machine time, converted to procedure time."""
+"""Query for the time of the next replay request for a sequence gap, converted from system to procedure time."""
 
 
 async def next_gap(tx: Transaction, gap: timedelta) -> datetime | None:
-    """When ``request_missing_events`` has something to request next, unless the event arrives."""
+    """Return when ``request_missing_events`` is next due to request a replay, or None if no event is missing."""
     due_at: datetime | None = await tx.value(_NEXT_GAP, gap=gap)
     return due_at
 
@@ -143,15 +143,17 @@ _ARRIVALS_ARE_LATE = text(
 async def request_missing_register(
     tx: Transaction, service: str, request: type[ReplayRequested], gap: timedelta = GAP
 ) -> int:
-    """Request the changes of the register after the watermark if the roster is empty or a change is missing.
+    """Request a replay of the member register changes that are missing from the local copy.
 
-    Requests all of them if the roster is being rebuilt. Returns the number of requests.
+    If the copy is empty or has a gap, request the changes after its latest applied version. During a rebuild, request
+    all changes. Return the number of requests.
     """
     known = await watermark(tx)
     if known.is_rebuilt:
         asked = await _ask(tx, service, request, "membership", 10 * gap, 1)
         if asked:
-            # Lets changes arrive again that were received during a rebuild of the roster but are not in it.
+            # Delete changes that were received during the rebuild but not buffered, so that their replay is not ignored
+            # as a duplicate.
             await tx.run(
                 """
                 DELETE FROM incoming_events
@@ -175,11 +177,11 @@ _NEXT_LATE_ARRIVAL = text(
     FROM roster_arrivals
     """  # noqa: S608 - no user input
 )
-"""A machine time, converted to procedure time."""
+"""Query for the time at which a buffered register change becomes overdue, converted from system to procedure time."""
 
 
 async def next_register_request(tx: Transaction, gap: timedelta) -> datetime | None:
-    """When ``request_missing_register`` has something to request next."""
+    """Return when ``request_missing_register`` is next due to request a replay, or None if nothing is missing."""
     known = await watermark(tx)
     late_at: datetime | None = await tx.value(_NEXT_LATE_ARRIVAL, gap=gap)
     if known.version and not known.is_rebuilt:
@@ -193,14 +195,17 @@ async def next_register_request(tx: Transaction, gap: timedelta) -> datetime | N
 async def request_missing_convention(
     tx: Transaction, service: str, request: type[ReplayRequested], gap: timedelta = GAP
 ) -> int:
-    """Request all versions of convention and rulebook if there is no rulebook yet. Returns the number of requests."""
+    """Request a replay of all convention and rulebook versions if this service has no rulebook yet.
+
+    Return the number of requests.
+    """
     if await tx.value(_ANY_RULEBOOK):
         return 0
     return await _ask(tx, service, request, "amendments", 10 * gap)
 
 
 async def next_convention_request(tx: Transaction, gap: timedelta) -> datetime | None:
-    """When ``request_missing_convention`` has something to request next."""
+    """Return when ``request_missing_convention`` is next due to request a replay, or None if a rulebook is stored."""
     if await tx.value(_ANY_RULEBOOK):
         return None
     return await _ask_again_at(tx, "amendments", 10 * gap)
@@ -213,7 +218,7 @@ _ASK_AGAIN_AT = text(
     FROM incoming_aggregates WHERE source = :publisher AND aggregate_id = :retained
     """  # noqa: S608 - no user input
 )
-"""A machine time, converted to procedure time."""
+"""Query for the time at which a replay request may be repeated, converted from system to procedure time."""
 
 
 async def _ask_again_at(tx: Transaction, publisher: str, pause: timedelta) -> datetime:
@@ -242,7 +247,10 @@ async def _ask(
     pause: timedelta,
     register_from: int | None = None,
 ) -> int:
-    """Request all retained events of ``publisher``, unless the last request was within ``pause``."""
+    """Request a replay of the retained events of ``publisher``, unless one was requested within the last ``pause``.
+
+    Return 1 if a request was published, otherwise 0.
+    """
     if not await tx.value(_ASK_AGAIN, publisher=publisher, retained=RETAINED, pause=pause):
         return 0
     await tx.publish(

@@ -1,7 +1,8 @@
-"""Events that a release did not understand. They are kept, and a release that knows their types handles them.
+"""Deferred handling of events whose type the running release does not know.
 
-During an upgrade, and after the way back, events of a later release reach an earlier one. It cannot let the later events of
-their aggregates wait, so it settles them, but marks them as not understood.
+During an upgrade or after a rollback, an older release can receive events from a newer one. It cannot block the later
+events of their aggregates, so it marks these events as done but not understood. A release that knows their types
+handles them later.
 """
 
 import asyncio
@@ -19,17 +20,18 @@ log = get_logger(__name__)
 AGAIN_SECONDS = 60.0
 
 FIRST_TYPES = Path(__file__).with_name("first_types.txt").read_text("utf-8").split()
-"""What all releases understand. The first ones do not mark events, so of other types nobody knows whether they did.
+"""The event types that every release understands.
 
-Such an event is handled again. So handlers for types that are not in this list must have no second effect.
+The earliest releases do not record whether they understood an event, so events of any other type that they processed
+are handled again. Handlers for types that are not in this list must therefore be idempotent.
 """
 
 
 def understood_types(handlers: Collection[type[Event]]) -> frozenset[str]:
-    """The event types that a service with these ``handlers`` understands.
+    """Return the event types that a service with these ``handlers`` either handles or deliberately ignores.
 
-    It also gets, and ignores, the other events of the same aggregates. If it gets those of another aggregate, a later
-    release has asked for them, and has an event handler.
+    A service also receives, and ignores, the other event types of the aggregates that it handles. Events of any other
+    aggregate arrive only because a newer release has subscribed to them and has a handler.
     """
     heard = {(event.type.partition(".")[0], event.aggregate) for event in handlers}
     ignored = (t for t, e in CATALOG.items() if (e.publisher, e.event.aggregate) in heard)
@@ -37,23 +39,26 @@ def understood_types(handlers: Collection[type[Event]]) -> frozenset[str]:
 
 
 class UnknownEvents:
-    """Lets the handler have the events that were kept for a release with these ``handlers``."""
+    """Requeues inbox events that an older release did not understand and that ``handlers`` can process."""
 
     def __init__(self, database: Database, handlers: Collection[type[Event]]) -> None:
         self._database = database
         self._types = [event.type for event in handlers]
         self.are_taken_up = asyncio.Event()
-        """Set after the first look. Only then may later events of the same aggregates be handled."""
+        """Set after the first requeue pass. Later events of the same aggregates must not be handled before that."""
 
     async def run(self) -> None:
-        """Look for kept events until cancelled, because processes of the earlier release can still run for a while."""
+        """Periodically requeue the events that an older release skipped, until cancelled.
+
+        One pass is not enough, because processes of the older release can keep running for a while.
+        """
         while True:
             await self.take_up()
             self.are_taken_up.set()
             await asyncio.sleep(AGAIN_SECONDS)
 
     async def take_up(self) -> int:
-        """Let the kept events wait for the handler again. Returns their number."""
+        """Reset the events that an older release did not understand to ``pending``, and return their number."""
         async with self._database.begin() as tx:
             taken = await tx.rows(
                 """
