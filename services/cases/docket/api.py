@@ -1,7 +1,7 @@
-"""What the routes of all matters share: access rules, ``CasesContext``, the read routes and ``/v1/documents``.
+"""Shared parts of the matter routes: access rules, ``CasesContext``, the read routes and ``/v1/documents``.
 
-A route admits every caller that could take part in such a matter. The use case then checks the matter itself: 404 if the
-caller cannot see it, 403 if its capacity does not allow the action.
+A route admits every caller who could take part in that kind of matter. The use case then checks the specific matter:
+404 if the caller cannot see it, 403 if the caller's capacity does not allow the action.
 """
 
 from collections.abc import Callable
@@ -48,10 +48,13 @@ from shared.kernel.versions import ANY_VERSION, Expected
 
 
 class OrFromOutside(Access):
-    """Also admits a person whom two officers have named for one case, unless it acts for a member."""
+    """Access rule that also admits an external person whom two officers appointed for one case.
+
+    The appointment does not apply while that person is acting for a member.
+    """
 
     async def __call__(self, request: Request, db: CurrentReader) -> None:  # type: ignore[override]  # FastAPI reads the signature
-        """Refuse the caller, or note its member or its case."""
+        """Reject an unauthorized caller, or store the caller's member or appointed case on the request's actor."""
         actor: Actor = request.state.actor
         represented = partial(request.app.state.service.represented, db)
         try:
@@ -68,7 +71,7 @@ class OrFromOutside(Access):
         request.state.actor = actor
 
     def described(self, method: str) -> str:
-        """Who may call the route, as text for the API reference."""
+        """Return the description of the permitted callers for the API reference."""
         return f"{super().described(method)}, or a person from outside for one case (`{MEMBER_HEADER}: {NO_MEMBER}`)"
 
 
@@ -116,7 +119,10 @@ DocumentId = Annotated[str, id_path("doc")]
 
 
 class CasesContext(RequestContext):
-    """Shows matters. Raises NotFound for those that the caller cannot see."""
+    """Request context that runs actions on matters and builds the responses.
+
+    Raises ``NotFound`` for a matter that the caller cannot see.
+    """
 
     settings: CasesSettings
 
@@ -127,19 +133,19 @@ class CasesContext(RequestContext):
         body: Statement | None = None,
         expected: Expected = ANY_VERSION,
     ) -> MatterOut:
-        """Take an action that needs only one docket entry. Returns the matter in its new state."""
+        """Take an action that adds a single docket entry, and return the updated matter."""
         kind = INPUT_TYPES.get((procedure_of(matter_id), action), ActionInput)
         content = body.content(kind) if body else EMPTY
         matter = await docket.enter(self.tx, matter_id, action, self.actor, content, expected)
         return await self.matter(matter)
 
     async def matter(self, matter: Matter, *, created: bool = False) -> MatterOut:
-        """A matter after an action on it."""
+        """Build the response for a matter after an action, with status 201 if ``created`` is True."""
         shown = await self.read(matter.id)
         return self.created(shown) if created else shown
 
     async def read(self, matter_id: str) -> MatterOut:
-        """One matter as it is now."""
+        """Load a matter and build its response for the caller."""
         procedure = procedure_of(matter_id)
         row = await read_matter(self.db, self.actor, procedure, matter_id)
         shown = MatterOut.of(row, procedure, self.actor, self.url)
@@ -154,13 +160,18 @@ CurrentContext = Annotated[CasesContext, Depends(CasesContext.of_request)]
 
 
 def add_reading_routes(router: APIRouter, procedure: Procedure) -> None:
-    """Add the read routes for the matters of one kind."""
+    """Add the list, detail and docket routes for one kind of matter."""
     name, plural = procedure.name, procedure.path.replace("-", "_")
     kind = name.replace("_", " ")
     for path, route, called, summary in (
         ("", _list(procedure), f"list_{plural}", f"List {kind}s"),
-        ("/{id}", _one(procedure), f"read_{name}", f"Read one {kind}"),
-        ("/{id}/docket", _docket(procedure), f"read_{name}_docket", f"Read a {kind}'s docket"),
+        ("/{id}", _one(procedure), f"read_{name}", f"Get one {kind}"),
+        (
+            "/{id}/docket",
+            _docket(procedure),
+            f"read_{name}_docket",
+            f"List the {kind}'s docket entries",
+        ),
     ):
         router.get(path, name=called, summary=summary)(route)
 
@@ -171,35 +182,46 @@ def _list(procedure: Procedure) -> Callable[..., Any]:
     async def list_matters(
         ctx: CurrentContext,
         pager: CurrentPager,
-        status: Annotated[states | None, Query(description="Only those with this status.")] = None,
+        status: Annotated[
+            states | None, Query(description="Only matters with this status.")
+        ] = None,
         unit: Annotated[
             MemberId | None, Query(description="Only matters in which this unit takes part.")
         ] = None,
         known_to_unit: Annotated[
-            bool, Query(description="With `unit`: only those that it knows of and has not left.")
+            bool,
+            Query(description="With `unit`: only matters that the unit can see and has not left."),
         ] = False,
         capacity: Annotated[
             Capacity | None, Query(description="Only matters in which you have this capacity.")
         ] = None,
         overdue: Annotated[
             bool,
-            Query(description="Only matters in which something is late that can still be done."),
+            Query(description="Only matters with an overdue action that can still be taken."),
         ] = False,
         mine: Annotated[
-            bool, Query(description="Only matters that you have taken on, or of your unit.")
+            bool,
+            Query(
+                description="Only matters that are assigned to you or in which your unit takes part."
+            ),
         ] = False,
         unassigned: Annotated[
-            bool, Query(description="Only matters that no officer or mediator has taken on.")
+            bool, Query(description="Only matters with no assigned officer or mediator.")
         ] = False,
         changed_since: Annotated[
-            AwareDatetime | None, Query(description="Only matters with a later entry.")
+            AwareDatetime | None,
+            Query(description="Only matters with a docket entry added after this time."),
         ] = None,
         sort: Annotated[
             Literal["latest", "last_day"],
-            Query(description="`last_day`: the matter whose next last day comes first."),
+            Query(
+                description="`latest`: newest first. `last_day`: by next due date, earliest first."
+            ),
         ] = "latest",
     ) -> Page[MatterOut]:
-        """The matters that you can see. There is no total, because it would reveal matters hidden from you."""
+        """Lists the matters of this kind that you can see. No total is returned, because it would reveal hidden
+        matters.
+        """
         filters = {
             "status": status,
             "unit": unit,
@@ -229,7 +251,10 @@ def _one(procedure: Procedure) -> Callable[..., Any]:
     async def read_one(
         id: Annotated[str, id_path(procedure.prefix)], ctx: CurrentContext
     ) -> MatterOut:
-        """404 if it does not exist or you cannot see it."""
+        """Returns the matter with its participants, deadlines and the actions available to you.
+
+        Returns 404 if the matter does not exist or you cannot see it.
+        """
         return await ctx.read(id)
 
     return read_one
@@ -239,7 +264,7 @@ def _docket(procedure: Procedure) -> Callable[..., Any]:
     async def read_docket(
         id: Annotated[str, id_path(procedure.prefix)], ctx: CurrentContext, pager: CurrentPager
     ) -> Page[EntryOut]:
-        """The entries that you can see, in order."""
+        """Lists the entries of the matter's docket (its history) that you can see, oldest first."""
         page = await pager.page(
             ctx.db,
             visible_docket(CallerTraits.of(ctx.actor)),
@@ -280,14 +305,16 @@ async def upload_document(
     existing: Annotated[
         bool,
         Query(
-            description="True if the document is older than its dispute. It can then also be used elsewhere."
+            description="Set to true if the document predates the dispute in which it will be filed. It can then also be used in other matters."
         ),
     ] = False,
 ) -> DocumentOut:
-    """The file is the request body, at most 20 MiB. Then use its `id` in an entry. Unused documents are deleted after a day.
+    """Uploads a document to attach to a docket entry. Send the file, at most 20 MiB, as the request body, then use the
+    returned `id` in the entry. Unused documents are deleted after a day.
 
-    A document filed in a dispute cannot be used in a report or a case. If a party of the dispute uploads the same bytes
-    again, this copy is refused as well. The check prevents mistakes only: a file with one changed byte passes.
+    A document filed in a dispute cannot be used in a report or a violation case. If a party to the dispute uploads the
+    same bytes again, that copy is rejected as well. This check only prevents mistakes: a file with one changed byte
+    passes.
     """
     row = await documents.upload_document(
         ctx.tx,
@@ -308,7 +335,9 @@ async def upload_document(
 )
 @declares(DocumentErased)
 async def download_document(id: DocumentId, ctx: CurrentContext, request: Request) -> Response:
-    """For the uploader, and for everyone who can see an entry with this document. The file name is its title there."""
+    """Returns the content of a document. Available to the uploader and to everyone who can see a docket entry to which
+    the document is attached. The file name is the document's title in that entry.
+    """
     row = await get_document(ctx.db, id, ctx.actor)
     if row.erased_at is not None:
         raise DocumentErased(sha256=row.sha256, reason=row.erased_because)
@@ -319,12 +348,14 @@ async def download_document(id: DocumentId, ctx: CurrentContext, request: Reques
 @router.post("/{id}/erasure", summary="Erase a document")
 @declares(CaseWaits, NamesSecretUnit, WrongCapacity)
 async def erase_document(id: DocumentId, body: EraseDocument, ctx: CurrentContext) -> DocumentOut:
-    """For case officers, for example at the request of a third person. The checksum and the reason are kept.
+    """Permanently deletes the content of a document, for example at the request of a third party. Only case officers
+    can do this. The checksum and the reason are retained.
 
-    Under the two-person rule (`organ.four_eyes`), a document in a docket needs two officers. After the first call, `erased_at` is
-    null, and the request is in the agenda of the other case officers. The document is erased when one of them sends this call
-    before `erasure_waits_until`, which is seven days later. Otherwise the request lapses, and its author is told.
+    If two-person approval is enabled (`organ.four_eyes`), erasing a document that is attached to a docket entry
+    requires two officers. After the first call, `erased_at` is null and the request appears in the agenda of the other
+    case officers. The document is erased when one of them makes the same call before `erasure_waits_until`, seven days
+    later. Otherwise the request expires and its author is notified.
 
-    The units that could read the document get a notice of the erasure.
+    The units that could read the document are notified of the erasure.
     """
     return _view(await documents.erase_document(ctx.tx, id, ctx.actor, body.reason), ctx.url)

@@ -1,6 +1,6 @@
-"""The tables of matters, dockets, deadlines and documents. The other subjects add their tables to its ``metadata``.
+"""Tables for matters, dockets, deadlines and documents. The service's other packages add theirs to this ``metadata``.
 
-Keys and CHECK constraints enforce the rules on confidentiality.
+Keys and CHECK constraints enforce the confidentiality rules.
 """
 
 from sqlalchemy import (

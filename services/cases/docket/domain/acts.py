@@ -1,6 +1,7 @@
-"""What is said in each action: the fields of its request except the text and the documents.
+"""Typed payloads of the actions on a matter: all request fields except the text and the documents.
 
-Rules use these classes, and never the stored JSON. A field with a default was added later, or only some entries have it.
+Business rules read these classes, never the stored JSON. A field has a default if older entries lack it or if only some
+entries set it.
 """
 
 from collections.abc import Mapping, Sequence
@@ -23,12 +24,16 @@ from shared.kernel.actor import Subject
 
 Measure = Literal["circular", "cancellation"]
 Verdict = Literal["breach", "cleared", "discontinued"]
-"""A case that ends without a decision, for example after a settlement, clears nobody."""
+"""The conclusion of a violation case.
+
+A case that ends without a decision, for example after a settlement, is ``discontinued`` and does not clear the
+respondent.
+"""
 
 
 @dataclass(frozen=True, slots=True)
 class ActionInput:
-    """An action that has only a text and documents, or nothing at all."""
+    """Base class of action payloads. Used directly for actions that have no fields besides text and documents."""
 
 
 NOTHING = ActionInput()
@@ -36,14 +41,17 @@ NOTHING = ActionInput()
 
 @dataclass(frozen=True, slots=True)
 class AboutDeadline(ActionInput):
-    """An action about the deadline with this key of the rulebook."""
+    """Base class of payloads that refer to a deadline by its rulebook key."""
 
     deadline: str
 
 
 @dataclass(frozen=True, slots=True)
 class Due(ActionInput):
-    """A reminder of a deadline, or what the service does when it passes. A mediator ends a dispute without one."""
+    """Payload of a deadline reminder, or of the entry that the service adds when a deadline expires.
+
+    ``deadline`` is None if no deadline is involved, for example when a mediator ends a dispute.
+    """
 
     deadline: str | None = None
     due_on: date | None = None
@@ -51,14 +59,17 @@ class Due(ActionInput):
 
 @dataclass(frozen=True, slots=True)
 class Extension(AboutDeadline):
-    """A new last day."""
+    """Payload of a deadline extension. ``until`` is the new due date."""
 
     until: date
 
 
 @dataclass(frozen=True, slots=True)
 class ExtensionRequest(AboutDeadline):
-    """The last day that the respondent asks for. ``days_left``: how many days it had when it asked."""
+    """Payload of the respondent's request to extend a deadline.
+
+    ``until`` is the requested due date. ``days_left`` is the number of days that remained when the request was made.
+    """
 
     until: date
     days_left: int = 0
@@ -66,12 +77,14 @@ class ExtensionRequest(AboutDeadline):
 
 @dataclass(frozen=True, slots=True)
 class ExtensionRefusal(AboutDeadline):
-    """The respondent gets no more time."""
+    """Payload of the entry that refuses the respondent's request to extend a deadline."""
 
 
 @dataclass(frozen=True, slots=True)
 class DisputeFiling(ActionInput):
-    """The other parties, and an earlier dispute whose settlement was broken."""
+    """Payload of a new dispute: the other parties and, in ``follows``, an earlier dispute whose settlement was
+    broken.
+    """
 
     parties: Sequence[str]
     follows: str | None = None
@@ -79,7 +92,7 @@ class DisputeFiling(ActionInput):
 
 @dataclass(frozen=True, slots=True)
 class Offer(ActionInput):
-    """``to``: the parties that must accept. None: all others."""
+    """Payload of a settlement offer in a dispute. ``to`` lists the parties that must accept; None means all others."""
 
     to: Sequence[str] | None = None
     settles: Literal["all", "part"] = "all"
@@ -87,21 +100,31 @@ class Offer(ActionInput):
 
 @dataclass(frozen=True, slots=True)
 class Acceptance(ActionInput):
-    """The number of the offer's entry. A settlement has it too."""
+    """Payload of the acceptance of a settlement offer, and of the resulting settlement entry.
+
+    ``offer`` is the number of the offer's docket entry.
+    """
 
     offer: int
 
 
 @dataclass(frozen=True, slots=True)
 class OfferRefusal(ActionInput):
-    """The number of the offer's entry. The offer is then no longer open."""
+    """Payload of the refusal of a settlement offer, which closes the offer.
+
+    ``offer`` is the number of the offer's docket entry.
+    """
 
     offer: int
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Takeover(ActionInput):
-    """An assignment. If it replaces a colleague, it names both persons, because units see no authors of entries."""
+    """Base class of the payloads that assign an officer or mediator to a matter.
+
+    If the assignment replaces a colleague, the payload names both people, because units cannot see the authors of
+    entries.
+    """
 
     taken_over_from: Subject | None = None
     taken_over_by: Subject | None = None
@@ -110,14 +133,14 @@ class Takeover(ActionInput):
 
 @dataclass(frozen=True, slots=True)
 class TakingMediation(Takeover):
-    """The mediator declares to have no conflict of interest."""
+    """Payload of a mediator's assignment to a dispute, with the declaration of no conflict of interest."""
 
     no_conflict: bool
 
 
 @dataclass(frozen=True, slots=True)
 class ReportedConduct:
-    """An alleged infringement in the reporter's words."""
+    """An alleged infringement of the convention, as described by the reporter."""
 
     citation: str
     facts: str
@@ -128,7 +151,7 @@ class ReportedConduct:
 
 @dataclass(frozen=True, slots=True)
 class Reporting(ActionInput):
-    """The reported unit, and what it is said to have done."""
+    """Payload of a report or tip: the reported unit and its alleged infringements."""
 
     respondent: str
     allegations: Sequence[ReportedConduct]
@@ -136,9 +159,10 @@ class Reporting(ActionInput):
 
 @dataclass(frozen=True, slots=True)
 class Answer(ActionInput):
-    """The number of the published result that answers a report, and what it comes to. Older answers lack them.
+    """Payload of the final answer to a report: the number and verdict of the published case result.
 
-    ``provisions``: those that were infringed. ``measure``: only for a member, because the public learns of none (Art. 23).
+    Older entries lack both fields. ``provisions`` lists the infringed provisions. ``measure`` is set only if the
+    reporter is a member, because sanctions are not disclosed to the public (Art. 23).
     """
 
     result: int | None = None
@@ -149,7 +173,7 @@ class Answer(ActionInput):
 
 @dataclass(frozen=True, slots=True)
 class Conduct:
-    """What an officer says that a unit has done, and which provision this may infringe."""
+    """A unit's alleged conduct as described by an officer, with the provision that it may infringe."""
 
     provision: str
     facts: str
@@ -159,7 +183,10 @@ class Conduct:
 
 @dataclass(frozen=True, slots=True)
 class Allegation:
-    """Conduct under one wording of a provision. ``from_on`` and ``to_on`` are its first and its last day."""
+    """A numbered allegation in a violation case: conduct assessed under one version of a provision.
+
+    ``from_on`` and ``to_on`` are the first and last dates of the conduct.
+    """
 
     number: int
     provision: str
@@ -171,28 +198,29 @@ class Allegation:
 
 @dataclass(frozen=True, slots=True)
 class Accusation(ActionInput):
-    """The allegations of a case."""
+    """Payload of the entry that opens a violation case, listing the allegations."""
 
     allegations: Sequence[Allegation]
 
 
 @dataclass(frozen=True, slots=True)
 class Service(Accusation):
-    """The allegations that the respondent must answer."""
+    """Payload of the entry that serves the allegations on the respondent, who must then answer them."""
 
 
 @dataclass(frozen=True, slots=True)
 class OfOfficer(ActionInput):
-    """An action about the officer in this capacity."""
+    """Base class of payloads that refer to the officer who holds ``capacity`` in a case, such as the investigator."""
 
     capacity: Capacity
 
 
 @dataclass(frozen=True, slots=True)
 class Assignment(Takeover):
-    """The officer declares to have no conflict of interest.
+    """Payload of an officer's assignment to a violation case, with the declaration of no conflict of interest.
 
-    ``conflict_taken_back``: why the officer took back an earlier declaration of a conflict with a unit of the file.
+    ``conflict_taken_back`` is the officer's reason for withdrawing an earlier declaration of a conflict with a unit in
+    the case file.
     """
 
     capacity: Capacity
@@ -202,24 +230,27 @@ class Assignment(Takeover):
 
 @dataclass(frozen=True, slots=True)
 class Challenge(OfOfficer):
-    """The respondent alleges a conflict of interest."""
+    """Payload of the respondent's challenge that an officer has a conflict of interest."""
 
 
 @dataclass(frozen=True, slots=True)
 class Rejection(OfOfficer):
-    """The organ rejects the challenge."""
+    """Payload of the entry that rejects the respondent's conflict-of-interest challenge against an officer."""
 
 
 @dataclass(frozen=True, slots=True)
 class Statement(ActionInput):
-    """What a unit says in its own case. ``complete``: it has nothing to add, so that its term can end."""
+    """Payload of a respondent's statement in a violation case.
+
+    ``complete`` is True if the respondent has nothing to add, so that its deadline can end early.
+    """
 
     complete: bool = False
 
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """The finding on one allegation. ``provision``: the one that it is about, if that is not the alleged one."""
+    """The finding on one allegation. ``provision`` is the provision applied, if it differs from the alleged one."""
 
     allegation: int
     breach: bool
@@ -230,18 +261,18 @@ class Finding:
 
     @property
     def is_established(self) -> bool:
-        """True if the unit infringed the convention (Art. 22)."""
+        """Whether the breach of the convention was both found and verified (Art. 22)."""
         return self.breach and self.verified
 
     @property
     def allows_measure(self) -> bool:
-        """True if the three conditions for a measure hold (Art. 23)."""
+        """Whether the three conditions for a sanction are met: breach, verification and adverse effect (Art. 23)."""
         return self.is_established and self.adverse
 
 
 @dataclass(frozen=True, slots=True)
 class Findings(ActionInput):
-    """One finding for each allegation, and the measure that the investigator intends."""
+    """Payload of the investigator's findings: one finding per allegation, and the intended sanction."""
 
     findings: Sequence[Finding]
     intended: Measure | None = None
@@ -249,14 +280,15 @@ class Findings(ActionInput):
 
 @dataclass(frozen=True, slots=True)
 class Confirmation(ActionInput):
-    """Another officer stands by the entries of a recused one."""
+    """Payload of the entry in which another officer confirms the entries made by a recused officer."""
 
 
 @dataclass(frozen=True, slots=True)
 class Decision(ActionInput):
-    """One of the two measures of Art. 23, or none. ``effective_on``: of a cancellation that takes effect later.
+    """Payload of the decision in a violation case, which imposes one of the two measures (Art. 23) or none.
 
-    ``findings``: those in which the decider departs from the investigator.
+    ``effective_on`` is the date of a membership cancellation that takes effect later. ``findings`` contains only the
+    findings in which the decider departs from the investigator.
     """
 
     measure: Measure | None
@@ -266,19 +298,22 @@ class Decision(ActionInput):
 
 @dataclass(frozen=True, slots=True)
 class Discontinuance(ActionInput):
-    """The case ends without a decision, for example because it was opened by mistake."""
+    """Payload of the entry that ends a case without a decision, for example because it was opened by mistake."""
 
 
 @dataclass(frozen=True, slots=True)
 class CaseJoining(ActionInput):
-    """The case about the same facts that goes on."""
+    """Payload of the entry that merges a violation case into ``case_id``, another case about the same facts."""
 
     case_id: str
 
 
 @dataclass(frozen=True, slots=True)
 class Effect(ActionInput):
-    """What became of a cancellation: the membership ended, or it had ended before (``moot``)."""
+    """Payload that records the result of a membership cancellation.
+
+    ``outcome`` is ``ended`` if the cancellation ended the membership, and ``moot`` if the membership had already ended.
+    """
 
     outcome: Literal["ended", "moot"]
     effective_on: date | None = None
@@ -287,16 +322,20 @@ class Effect(ActionInput):
 
 @dataclass(frozen=True, slots=True)
 class Reopening(ActionInput):
-    """An officer asks for the reconsideration. ``reopens`` tells its stored entry from a request of the respondent."""
+    """Payload of the entry in which an officer reopens a decided case for reconsideration.
+
+    The entry is stored with the same action as a respondent's request; ``reopens`` distinguishes the two.
+    """
 
     reopens: bool = True
 
 
 @dataclass(frozen=True, slots=True)
 class Reconsideration(ActionInput):
-    """The outcome. ``cancellation``: what happens to the membership if it sets a cancellation aside.
+    """Payload of the outcome of a reconsideration (the review of a case decision).
 
-    With ``replaced``, ``findings`` and ``measure`` take the place of those that stood.
+    ``cancellation`` specifies what happens to the membership if a cancellation is set aside. If the outcome is
+    ``replaced``, ``findings`` and ``measure`` replace the current ones.
     """
 
     outcome: Literal["confirmed", "replaced", "annulled"]
@@ -309,7 +348,7 @@ class Reconsideration(ActionInput):
 
 @dataclass(frozen=True, slots=True)
 class ResultText:
-    """The result for all members."""
+    """The text of a case result that is published to all members, in Chinese and optionally in English."""
 
     zh: str
     en: str | None = None
@@ -317,7 +356,7 @@ class ResultText:
 
 @dataclass(frozen=True, slots=True)
 class Redaction:
-    """What was left out of the text, and why."""
+    """A description of content omitted from a published result, with the reason."""
 
     what: str
     why: str
@@ -325,7 +364,7 @@ class Redaction:
 
 @dataclass(frozen=True, slots=True)
 class Addendum(ActionInput):
-    """The corrected text of a result, and a few lines for readers who do not know the case."""
+    """Payload of a correction to a published result: the new text, and a summary for readers new to the case."""
 
     text: ResultText
     summary: ResultText | None = None
@@ -333,14 +372,14 @@ class Addendum(ActionInput):
 
 @dataclass(frozen=True, slots=True)
 class Publication(Addendum):
-    """The text of a result."""
+    """Payload of the publication of a case result, with the list of redactions."""
 
     redactions: Sequence[Redaction] = ()
 
 
 @dataclass(frozen=True, slots=True)
 class Audience:
-    """The units that an inspection asks."""
+    """The units that must answer an inspection: all members, one sector, or a list of members."""
 
     kind: AudienceKind
     sector: str | None = None
@@ -349,7 +388,10 @@ class Audience:
 
 @dataclass(frozen=True, slots=True)
 class Question(ActionInput):
-    """What an inspection asks, and whom: the members in this version of the register. ``due_on``: the last day."""
+    """Payload of the entry that opens an inspection: the provisions to check, the audience and the due date.
+
+    The audience is resolved against version ``register_version`` of the member register.
+    """
 
     provisions: Sequence[str]
     audience: Audience
@@ -402,4 +444,4 @@ INPUT_TYPES: Mapping[tuple[Procedure, Action], type[ActionInput]] = {
     (VIOLATION_CASE, A.EXTENSION_REFUSAL): ExtensionRefusal,
     (INSPECTION, A.OPENING): Question,
 }
-"""What is said in each action of each kind of matter. The others have only a text and documents."""
+"""The payload class for each pair of procedure and action. Unlisted actions have only text and documents."""

@@ -1,4 +1,4 @@
-"""The day on which a cancellation takes effect, and when it waits (Art. 23)."""
+"""Rules for when a membership cancellation takes effect and when it is stayed (Art. 23)."""
 
 from datetime import date, timedelta
 from zoneinfo import ZoneInfo
@@ -15,14 +15,17 @@ ONE_DAY = timedelta(days=1)
 
 
 def proposed_day(rulebook: Rulebook, today: date) -> date:
-    """The day after the last day to ask for the reconsideration of a decision of today."""
+    """Return the suggested effective date of a cancellation decided today: the day after the reconsideration
+    deadline.
+    """
     return rulebook.last_day(RECONSIDERATION, today) + ONE_DAY
 
 
 def day_of_effect(matter: Matter, rulebook: Rulebook, zone: ZoneInfo) -> date | None:
-    """The day of the cancellation that stands. None if there is none, or if it took effect at once.
+    """Return the effective date of the membership cancellation currently imposed in a case.
 
-    A day after the last day to ask for reconsideration stays after it, if the case waits or that last day moves.
+    Return None if there is no cancellation or if it took effect immediately. A date that was set after the
+    reconsideration deadline stays after it, even if the case is suspended or the deadline moves.
     """
     stands = matter.standing
     day = stands.effective_on
@@ -36,7 +39,10 @@ def day_of_effect(matter: Matter, rulebook: Rulebook, zone: ZoneInfo) -> date | 
 
 
 def expelled_unit(matter: Matter) -> str:
-    """The unit that the cancellation which stands has hit: the accused one, but earlier releases expelled its buyer."""
+    """Return the id of the unit expelled by the case's current membership cancellation.
+
+    This is normally the accused unit, but earlier releases expelled its successor after a merger.
+    """
     at = matter.entries[matter.standing.imposed_in - 1].entered_at
     respondents = (p for p in matter.participants if p.capacity is Capacity.RESPONDENT)
     then = {p.holder for p in respondents if p.since <= at and (p.until is None or at < p.until)}
@@ -45,11 +51,17 @@ def expelled_unit(matter: Matter) -> str:
 
 
 def is_stayed(matter: Matter) -> bool:
-    """True while a reconsideration runs for which the respondent asked. One officer cannot hold up a cancellation by a reopening."""
+    """Check whether a cancellation is on hold because a reconsideration requested by the respondent is in progress.
+
+    A reopening does not count, so that a single officer cannot delay a cancellation.
+    """
     return matter.status is CaseStatus.RECONSIDERATION and open_reopening(matter) is None
 
 
 def was_stayed(matter: Matter, ended_on: date, zone: ZoneInfo) -> bool:
-    """True if a reconsideration runs that began before the day on which the membership ended. The register then takes that back."""
+    """Check whether the pending reconsideration was requested before ``ended_on``, the date the membership ended.
+
+    If so, the member register reverses the termination.
+    """
     asked = [e.entered_at for e in matter.entries if e.action is Action.RECONSIDERATION_REQUEST]
     return is_stayed(matter) and civil_day(asked[-1], zone) < ended_on

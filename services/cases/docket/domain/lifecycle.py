@@ -1,8 +1,8 @@
-"""The lifecycles of the five kinds of matter, as tables that a lawyer can check.
+"""State machines of the five kinds of matter, written as tables that a lawyer can check.
 
-Each row is an action: the statuses in which it is possible, the next status, who may do it, who can see its entry in the
-docket, and the deadlines that it starts and meets. An empty next status means that the status does not change.
-``Matter.readers_of`` makes three exceptions to who can see an entry.
+Each row defines an action: the statuses in which it is allowed, the next status, who may take it, who can see its
+docket entry, and the deadlines that it starts and meets. An empty next status leaves the status unchanged.
+``Matter.readers_of`` makes three exceptions to the visibility column.
 """
 
 from collections.abc import Mapping
@@ -14,9 +14,10 @@ from shared.kernel.lifecycle import Lifecycle
 
 
 class Capacity(StrEnum):
-    """The capacity in which a person or unit takes part in a matter.
+    """The role that a person or unit has in a matter, such as investigator or respondent.
 
-    ``organ`` (every case officer) and ``authority`` come from the role in the token. The others are stored for each matter.
+    ``organ`` (every case officer) and ``authority`` follow from the caller's role in the access token. The other
+    capacities are assigned per matter.
     """
 
     ORGAN = "organ"
@@ -25,7 +26,7 @@ class Capacity(StrEnum):
     MEDIATOR = "mediator"
     MEDIATOR_POOL = "mediator_pool"  # all mediators, until one is assigned
     REPORTER = "reporter"
-    INFORMANT = "informant"  # is asked and answered like a reporter, but cannot object or withdraw
+    INFORMANT = "informant"  # receives questions and the answer like a reporter, but cannot object or withdraw
     REPORTED = "reported"  # the reported unit; it cannot see the report
     SCREENER = "screener"
     RESPONDENT = "respondent"
@@ -37,7 +38,7 @@ class Capacity(StrEnum):
 
 
 class Action(StrEnum):
-    """An action or event in a matter. Each one adds an entry to the docket. The route of an action has the same name."""
+    """An action or event in a matter. Each adds an entry to the docket. An action's route has the same name."""
 
     FILING = "filing"
     TIP = "tip"
@@ -85,7 +86,9 @@ class Action(StrEnum):
 
 
 class DisputeStatus(StrEnum):
-    """A dispute between members (Art. 21): first consultation, then mediation if every party consents."""
+    """The status of a dispute between members (Art. 21). Consultation comes first, then mediation if every party
+    consents.
+    """
 
     CONSULTATION = "consultation"
     MEDIATION = "mediation"
@@ -94,7 +97,7 @@ class DisputeStatus(StrEnum):
 
 
 class ReportStatus(StrEnum):
-    """A report that a member infringed the convention (Art. 22)."""
+    """The status of a report that a member infringed the convention (Art. 22)."""
 
     RECEIVED = "received"
     OPENED = "opened"
@@ -106,7 +109,7 @@ class ReportStatus(StrEnum):
 
 
 class CaseStatus(StrEnum):
-    """A violation case (Art. 22, 23)."""
+    """The status of a violation case (Art. 22, 23)."""
 
     INVESTIGATION = "investigation"
     HEARING = "hearing"
@@ -118,14 +121,14 @@ class CaseStatus(StrEnum):
 
 
 class InspectionStatus(StrEnum):
-    """An inspection of members (Art. 19)."""
+    """The status of an inspection of members (Art. 19)."""
 
     OPEN = "open"
     CLOSED = "closed"
 
 
 class AssessmentStatus(StrEnum):
-    """One unit's answer to an inspection (Art. 19)."""
+    """The status of an assessment, which is one unit's answer to an inspection (Art. 19)."""
 
     ANSWERED = "answered"
     RETURNED = "returned"
@@ -133,7 +136,7 @@ class AssessmentStatus(StrEnum):
 
 
 class AudienceKind(StrEnum):
-    """The units that an inspection asks."""
+    """The group that must answer an inspection: all members, one sector, or a list of members."""
 
     ALL = "all"
     SECTOR = "sector"
@@ -142,7 +145,10 @@ class AudienceKind(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Rule:
-    """The table row of an action. If ``by`` is empty, only the service itself makes such an entry."""
+    """An action's row in a lifecycle table: who may take it, who sees it, and which deadlines it starts and meets.
+
+    If ``by`` is empty, only the service itself creates such entries.
+    """
 
     by: frozenset[Capacity]
     visible_to: frozenset[Capacity]
@@ -153,14 +159,14 @@ class Rule:
 Row = tuple[Action, str, str, str, str, str, str]
 
 RUNNING = "running"
-"""In ``starts`` and ``meets``: all deadlines that are running."""
+"""Wildcard for ``Rule.starts`` and ``Rule.meets`` that matches all running deadlines."""
 
 
 class Procedure(Lifecycle[Any, Action]):
-    """The lifecycle of one kind of matter, with a rule for each action.
+    """The state machine of one kind of matter, with a ``Rule`` for each action.
 
-    ``prefix``: of the matter ids. ``path``: of the routes, below ``/v1``. ``chapter``: the first part of the rulebook keys.
-    The tables contain short keys: ``response`` means ``violation.response_term``.
+    ``prefix`` is the prefix of the matter ids, and ``path`` is the route path below ``/v1``. ``chapter`` is the first
+    segment of the rulebook keys, which the tables abbreviate: ``response`` means ``violation.response_term``.
     """
 
     def __init__(
@@ -215,7 +221,7 @@ DISPUTE = Procedure("dispute", "dsp", "disputes", "dispute", DisputeStatus.CONSU
 )
 
 REPORT = Procedure("report", "rpt", "reports", "violation", ReportStatus.RECEIVED,
-    # action       from                                to           by                 visible to                  starts       meets
+    # | action   | from                              | to         | by               | visible to                | starts     | meets
     (A.FILING,     "",                                 "",          "reporter",        "organ reporter",           "screening", ""),
     (A.TIP,        "",                                 "",          "informant organ", "organ informant",          "screening", ""),
     (A.OPENING,    "received contested",               "opened",    "organ",           "organ reporter",           "",          "screening"),
@@ -231,7 +237,7 @@ REPORT = Procedure("report", "rpt", "reports", "violation", ReportStatus.RECEIVE
 )
 
 VIOLATION_CASE = Procedure("violation_case", "cas", "violation-cases", "violation", CaseStatus.INVESTIGATION,
-    # action                    from                                             to                 by              visible to                    starts                         meets
+    # | action                | from                                           | to               | by            | visible to                  | starts                       | meets
     (A.OPENING,                 "",                                              "",                "organ",        "organ",                      "investigation",               ""),
     (A.ASSIGNMENT,              AT_WORK,                                         "",                "organ",        "organ",                      "",                            ""),
     (A.SERVICE,                 "investigation",                                 "",                "investigator", SIDES,                        "response",                    ""),
@@ -280,27 +286,28 @@ ASSESSMENT = Procedure("assessment", "asm", "assessments", "inspection", Assessm
 # fmt: on
 
 HANDLERS = _capacities(f"{OFFICERS} screener mediator")
-"""The capacities of officers and mediators who have taken on a matter."""
+"""The capacities of the officers and mediators assigned to a matter."""
 
 NEEDED_IN: Mapping[CaseStatus, Capacity] = {
     CaseStatus.INVESTIGATION: Capacity.INVESTIGATOR,
     CaseStatus.HEARING: Capacity.DECIDER,
     CaseStatus.RECONSIDERATION: Capacity.REVIEWER,
 }
-"""The officer without whom a violation case cannot leave a status."""
+"""The officer capacity that must be filled before a violation case can advance from each status."""
 
 PROCEDURES = {
     procedure.prefix: procedure
     for procedure in (DISPUTE, REPORT, VIOLATION_CASE, INSPECTION, ASSESSMENT)
 }
-"""The procedures by the prefix of their matter ids."""
+"""All procedures, keyed by the prefix of their matter ids."""
 
 
 @dataclass(frozen=True, slots=True)
 class DeadlineRule:
-    """The table row of a deadline: whom it binds, and the entry that the service makes when it passes.
+    """The definition of a deadline: the capacities that must meet it, and what happens when it expires.
 
-    If there is none, only the chance to act is over. ``still``: the statuses in which those who missed it can make up for it.
+    ``then`` is the entry that the service adds on expiry; None means that the option to act simply lapses. ``still``
+    lists the statuses in which the overdue action can still be taken.
     """
 
     binds: frozenset[Capacity]
@@ -309,7 +316,9 @@ class DeadlineRule:
 
     @property
     def by_name(self) -> frozenset[Capacity]:
-        """The capacities that make a deadline somebody's own. One of the organ is the task of who has taken on the matter."""
+        """The capacities personally responsible for the deadline. For the association's deadlines, the assigned
+        officers.
+        """
         return HANDLERS if Capacity.ORGAN in self.binds else self.binds
 
 
@@ -332,37 +341,39 @@ DEADLINES: Mapping[str, DeadlineRule] = {
 # fmt: on
 
 ORGAN_DEADLINES = frozenset(r for r, d in DEADLINES.items() if Capacity.ORGAN in d.binds)
-"""Deadlines that bind the organ. The authority sees when one is missed. All other deadlines bind units."""
+"""Deadlines that the association must meet. The authority sees when one is missed. All other deadlines apply to
+units.
+"""
 
 WAITING = "violation.waiting"
-"""What an extension names instead of a deadline if the whole case waits for somebody else."""
+"""The pseudo deadline key that an extension uses to suspend a whole case while waiting for a third party."""
 
 OPTIONAL_DEADLINES = frozenset(r for r, d in DEADLINES.items() if d.then is None)
-"""Deadlines for optional actions of units. They cause no reminder, and no docket entry when they pass."""
+"""Deadlines for optional actions of units. They trigger no reminder, and no docket entry when they expire."""
 
 ONLY_IN_TIME: Mapping[str, str] = {
     A.OBJECTION: "violation.objection_term",
     A.RECONSIDERATION_REQUEST: "violation.reconsideration_term",
 }
-"""These optional actions, each with its deadline."""
+"""The deadline key for each optional action that is allowed only until its deadline expires."""
 
 
 STORED_AS: Mapping[Action, Action] = {A.REOPENING: A.RECONSIDERATION_REQUEST}
-"""Actions that earlier releases cannot read, with the action that stands for each in a stored docket."""
+"""Maps actions that earlier releases cannot read to the action stored in the docket in their place."""
 
 TAKES_PART = frozenset(
     {A.OPENING, A.SERVICE, A.PUBLICATION, A.ADDENDUM, A.RECONSIDERATION}
     | {A.REOPENING, STORED_AS[A.REOPENING]}
 )
-"""The actions after which an officer cannot judge a violation case."""
+"""The actions that disqualify an officer from deciding or reviewing the same violation case."""
 
 ENDED = frozenset({CaseStatus.PUBLISHED, *(s for s in CaseStatus if VIOLATION_CASE.is_final(s))})
-"""The statuses in which a violation case waits for nobody."""
+"""The statuses in which a violation case is finished and needs no further action."""
 
 OVER = ENDED | {s for p in PROCEDURES.values() for s in p.states if p.is_final(s)}
-"""The same for matters of all kinds."""
+"""The statuses in which a matter of any kind is finished and needs no further action."""
 
 
 def procedure_of(matter_id: str) -> Procedure:
-    """The procedure of a matter, from the prefix of its id."""
+    """Return the procedure (the kind of matter) for a matter id, based on its prefix."""
     return PROCEDURES[matter_id[:3]]

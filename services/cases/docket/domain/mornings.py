@@ -1,4 +1,4 @@
-"""The mornings on which officers, mediators and the secretary hear of work that waits."""
+"""Schedules the morning notifications that remind officers, mediators and the secretary of pending work."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -9,18 +9,19 @@ from shared.kernel.rulebook import Rulebook
 from shared.kernel.terms import OPENING, civil_day
 
 SOON = (0, 3, 7)
-"""How many days before a last day its notice comes."""
+"""The numbers of days before a due date on which reminders are sent."""
 
 VACANT_DAYS, WEEK = 3, 7
-"""A mediation without a mediator is news after the first number of days, and then every week."""
+"""A mediation without a mediator triggers a notification after ``VACANT_DAYS`` days, and weekly after that."""
 
 
 @dataclass(frozen=True, slots=True)
 class OpenWork:
-    """What is to be done until the same last day, in disputes or in the matters of the organ.
+    """A group of pending tasks with the same due date, either in disputes or in matters handled by case officers.
 
-    ``is_hidden``: somebody has declared a conflict of interest with a unit of these matters. ``is_stuck``: the organ is late, or
-    words wait for a second officer. ``vacant_since``: since when a mediation has had no mediator.
+    - ``is_hidden``: a conflict of interest has been declared with a unit in these matters.
+    - ``is_stuck``: the association has missed a deadline, or a result text awaits a second officer's approval.
+    - ``vacant_since``: the time since which a mediation has had no mediator.
     """
 
     in_disputes: bool
@@ -34,9 +35,10 @@ class OpenWork:
 def mornings_for(
     work: OpenWork, rulebook: Rulebook, today: date, zone: ZoneInfo
 ) -> Iterator[tuple[str, date]]:
-    """The roles that hear of ``work``, each with a working day. Of what is stuck, these are the days of this week and the next.
+    """Yield a ``(role, working day)`` pair for each notification about the pending ``work``.
 
-    The holders of a role get the same notices. So they hear nothing of a matter that one of them must not know of.
+    Stuck work is scheduled for the start of this week and of the next. All holders of a role receive the same
+    notifications, so they receive none about a matter that must be hidden from one of them.
     """
     role = "mediator" if work.in_disputes else "case_officer"
     days = {

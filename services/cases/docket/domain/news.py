@@ -1,4 +1,4 @@
-"""What a notice says about a new entry, beyond that there is one."""
+"""Determines the outcome and the deadline to mention in the notification about a new docket entry."""
 
 from collections.abc import Sequence
 from typing import Literal
@@ -24,11 +24,16 @@ TERMS: dict[str | None, Term] = {
     "violation.reconsideration_term": "reconsideration",
     "violation.objection_term": "objection",
 }
-"""Disputes and assessments are left out, because each of their terms asks for the same."""
+"""The name used in notifications for each deadline key.
+
+Disputes and assessments are omitted, because all of their deadlines call for the same action.
+"""
 
 
 def outcome_of(payload: ActionInput) -> Outcome | None:
-    """How an entry ends a violation case or its reconsideration. None if it does not."""
+    """Return the outcome with which an entry ends a violation case or its reconsideration, or None for other
+    entries.
+    """
     match payload:
         case Decision():
             return payload.measure or "no_measure"
@@ -40,7 +45,10 @@ def outcome_of(payload: ActionInput) -> Outcome | None:
 
 
 def term_of(changed: Sequence[Deadline], reminder: Due | None = None) -> Term | None:
-    """For what a unit has time: the term of a ``reminder``, or that of ``last_day_for_units``."""
+    """Return the name of the deadline to mention in a unit's notification, or None.
+
+    This is the deadline of ``reminder`` if given, otherwise the one selected by ``last_day_for_units``.
+    """
     if reminder is not None:
         return TERMS.get(reminder.deadline)
     last_day = last_day_for_units(list(changed))

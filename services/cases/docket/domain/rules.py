@@ -1,6 +1,6 @@
-"""Rules for actions, in addition to the lifecycle tables.
+"""Preconditions of actions, checked in addition to the lifecycle tables.
 
-A rule without an article is a house rule of the association: the convention does not contain it.
+A rule that cites no article is a house rule of the association and is not part of the convention.
 """
 
 from collections.abc import Callable, Collection, Mapping
@@ -69,7 +69,10 @@ Of = TypeVar("Of", bound=OfOfficer)
 
 @dataclass(frozen=True, slots=True)
 class Act(Generic[S_co]):
-    """A requested action. ``is_from_outside``: by a person who was named for this case alone."""
+    """An action requested on a matter, with its payload, time and caller.
+
+    ``is_from_outside`` is True if the caller is an external person appointed for this case only.
+    """
 
     action: Action
     payload: S_co
@@ -81,22 +84,25 @@ class Act(Generic[S_co]):
 
 
 Holds = Callable[[Matter, Act[Any]], None]
-"""A rule. It returns if the action complies, and raises a refusal otherwise."""
+"""A precondition of an action: a function that raises a ``Refusal`` if the action is not allowed."""
 
 
 def offer_is_open(matter: Matter, act: Act[Acceptance | OfferRefusal]) -> None:
-    """A party can accept or refuse an offer that was made to it and is still open."""
+    """Require that the settlement offer being accepted or refused is still open and addressed to the calling party."""
     open_offer(matter, act.payload.offer, act.member_id)
 
 
 def mediation_is_open(matter: Matter, act: Act[ActionInput]) -> None:
-    """A party consents to mediation once, and again after it has refused."""
+    """Raise ``DoneBefore`` if the party has already consented to mediation and has not refused it since."""
     if has_consented(matter, act.member_id or ""):
         raise errors.DoneBefore
 
 
 def may_mediate(matter: Matter, person: Subject) -> bool:
-    """True unless the person has had a part in the dispute. A mediator who is or was only away can come back."""
+    """Check whether a person may mediate a dispute, which requires having had no earlier part in it.
+
+    The current mediator, and a mediator who was merely replaced by a colleague during an absence, remain eligible.
+    """
     takeovers = (e for e in matter.all(TakingMediation) if e.payload.taken_over_from == person)
     harmless = {None, *(entry.entered_at for entry in takeovers)}
     own = (p for p in matter.participants if p.holder == str(person))
@@ -104,25 +110,25 @@ def may_mediate(matter: Matter, person: Subject) -> bool:
 
 
 def has_reporter(matter: Matter, _act: Act[ActionInput]) -> None:
-    """Somebody can read a question about the report."""
+    """Raise ``NobodyToAsk`` if the report has no author who could read a question."""
     if not authors_of(matter):
         raise errors.NobodyToAsk
 
 
 def speaks_for_reporter(matter: Matter, act: Act[ActionInput]) -> None:
-    """An officer adds to a report only what its sender has written or said."""
+    """Require that a response to a report comes from its author, or from an officer on behalf of a postal sender."""
     if {act.member_id, str(act.subject), BY_POST}.isdisjoint(authors_of(matter)):
         raise errors.WrongCapacity
 
 
 def once_per_unit(matter: Matter, act: Act[ActionInput]) -> None:
-    """A unit can do this once in a matter."""
+    """Raise ``DoneBefore`` if the unit has already taken this action in the matter."""
     if any(e.action is act.action and e.member_id == act.member_id for e in matter.entries):
         raise errors.DoneBefore
 
 
 def once_per_capacity(matter: Matter, act: Act[Challenge]) -> None:
-    """The respondent can challenge the officer in each capacity once."""
+    """Require that an officer holds the challenged capacity and that the respondent has not challenged it before."""
     if last_about(matter, Challenge, act.payload.capacity):
         raise errors.DoneBefore
     if not matter.holders_of(act.payload.capacity):
@@ -130,9 +136,9 @@ def once_per_capacity(matter: Matter, act: Act[Challenge]) -> None:
 
 
 def deadline_moves_on(matter: Matter, act: Act[Extension | ExtensionRequest]) -> None:
-    """An extension moves a running deadline to a later day.
+    """Require that an extension moves a running deadline to a later date.
 
-    If the respondent has asked for more time, the organ can grant a part of it.
+    If the respondent has requested an extension, the association may grant only part of it.
     """
     rule, until = act.payload.deadline, act.payload.until
     if rule == WAITING:
@@ -150,7 +156,7 @@ def deadline_moves_on(matter: Matter, act: Act[Extension | ExtensionRequest]) ->
 
 
 def once_per_term(matter: Matter, act: Act[ExtensionRequest]) -> None:
-    """The respondent can ask once for more time, each time that its term starts."""
+    """Raise ``DoneBefore`` if the respondent has already requested an extension since the deadline last started."""
     payload = [
         e.payload for e in entries_since(matter, act.payload.deadline) if e.action is act.action
     ]
@@ -159,14 +165,14 @@ def once_per_term(matter: Matter, act: Act[ExtensionRequest]) -> None:
 
 
 def request_is_open(matter: Matter, act: Act[AboutDeadline]) -> None:
-    """The organ can refuse a request for more time until it has answered it, or the deadline has ended."""
+    """Require an unanswered extension request for a deadline that is still running."""
     deadline = matter.deadlines.get(act.payload.deadline)
     if not (deadline and deadline.is_running and open_request(matter, deadline.rule)):
         raise errors.NoRequestOpen
 
 
 def in_time(rule: str) -> Holds:
-    """The deadline ``rule`` has not passed."""
+    """Return a precondition that raises ``TermOver`` if the deadline with the key ``rule`` has expired."""
 
     def holds(matter: Matter, act: Act[ActionInput]) -> None:
         deadline = matter.deadlines[rule]
@@ -177,13 +183,16 @@ def in_time(rule: str) -> Holds:
 
 
 def allegations_are_served(matter: Matter, _act: Act[ActionInput]) -> None:
-    """The allegations were sent to the respondent."""
+    """Raise ``NotServed`` if the allegations have not been sent to the respondent."""
     if matter.last(Service) is None:
         raise errors.NotServed
 
 
 def heard_on(*rules: str) -> Holds:
-    """For each of the deadlines ``rules``, the respondent has said that its statement is complete, or the deadline has passed."""
+    """Return a precondition that requires the respondent to have been heard within each of the deadlines ``rules``.
+
+    The respondent counts as heard once it has declared its statement complete or the deadline has expired.
+    """
 
     def holds(matter: Matter, act: Act[ActionInput]) -> None:
         allegations_are_served(matter, act)
@@ -196,25 +205,31 @@ def heard_on(*rules: str) -> Holds:
 
 
 def each_allegation_has_a_finding(matter: Matter, act: Act[Findings]) -> None:
-    """Each served allegation has one finding (Art. 22)."""
+    """Require exactly one finding for each served allegation (Art. 22)."""
     allegations = [one.number for one in matter.standing.allegations]
     if sorted(finding.allegation for finding in act.payload.findings) != allegations:
         raise errors.FindingsIncomplete(allegations=allegations)
 
 
 def ruling_is_allowed(matter: Matter, act: Act[Ruling]) -> None:
-    """The findings and the measure that would stand afterwards follow the rules of ``review`` (Art. 23)."""
+    """Require that the findings and sanction resulting from a ruling pass ``check_ruling`` (Art. 23)."""
     check_ruling(matter, act.payload, act.today, act.now)
 
 
 def took_no_part(matter: Matter, act: Act[ActionInput]) -> None:
-    """Whoever opened, reopened or reviewed the case, wrote its allegations or published its result does not judge it."""
+    """Raise ``TookPart`` if the officer is disqualified from judging the case by earlier involvement.
+
+    This applies to an officer who opened, reopened or reviewed the case, wrote its allegations or published its result.
+    """
     if any(e.subject == act.subject and e.action in TAKES_PART for e in matter.entries):
         raise errors.TookPart
 
 
 def judges_only_others(matter: Matter, act: Act[Assignment]) -> None:
-    """The same for the officer who wants to decide or review the case, and has no other capacity in it."""
+    """Require that an officer being assigned as decider or reviewer has had no other capacity or part in the case.
+
+    An external person cannot be assigned as investigator.
+    """
     if act.payload.capacity is Capacity.INVESTIGATOR:
         if act.is_from_outside:
             raise errors.OutsidersOnlyJudge
@@ -226,19 +241,19 @@ def judges_only_others(matter: Matter, act: Act[Assignment]) -> None:
 
 
 def there_is_a_decision(matter: Matter, _act: Act[ActionInput]) -> None:
-    """Only a decision can be reconsidered."""
+    """Raise ``NotDecided`` if the case has no decision to reconsider."""
     if matter.last(Decision) is None:
         raise errors.NotDecided
 
 
 def nothing_is_unconfirmed(matter: Matter, _act: Act[ActionInput]) -> None:
-    """Officers who are not recused made, repeated or confirmed the service and the findings."""
+    """Require that the served allegations and the findings were made, repeated or confirmed by non-recused officers."""
     if entries := unconfirmed(matter):
         raise errors.EntriesUnconfirmed(entries=entries)
 
 
 def unconfirmed(matter: Matter) -> list[int]:
-    """The numbers of the entries of recused officers on which a decision would rest."""
+    """Return the numbers of the unconfirmed entries by recused officers on which a decision would rely."""
     confirmation = matter.last(Confirmation)
     confirmed = confirmation.number if confirmation else 0
     relied_on: tuple[Entry[Any] | None, ...] = (matter.last(Service), matter.last(Findings))
@@ -250,18 +265,23 @@ def unconfirmed(matter: Matter) -> list[int]:
 
 
 def has_a_request_left(matter: Matter, _act: Act[ActionInput]) -> None:
-    """The respondent asks for reconsideration once, and once more after a review that added to what stood."""
+    """Raise ``DoneBefore`` if the respondent has already used its request for reconsideration.
+
+    The respondent has one request, plus another after a review that holds something new against it.
+    """
     if has_asked(matter):
         raise errors.DoneBefore
 
 
 def heard_before_outcome(matter: Matter, act: Act[Reconsideration]) -> None:
-    """The respondent has had its say on its own request, and on whatever a review adds."""
+    """Require that the respondent has been heard on its own request and on anything new that the review holds against
+    it.
+    """
     heard_on(*terms_to_hear(matter, act.payload))(matter, act)
 
 
 def challenge_is_open(matter: Matter, act: Act[Rejection]) -> None:
-    """An officer can reject a challenge once."""
+    """Require a challenge against the officer in this capacity that has not been rejected yet."""
     capacity = act.payload.capacity
     challenge = last_about(matter, Challenge, capacity)
     if challenge is None or last_about(matter, Rejection, capacity):
@@ -269,12 +289,12 @@ def challenge_is_open(matter: Matter, act: Act[Rejection]) -> None:
 
 
 def last_about(matter: Matter, kind: type[Of], capacity: Capacity) -> Entry[Of] | None:
-    """The latest entry of this ``kind`` about the officer in ``capacity``, or None."""
+    """Return the latest docket entry of payload type ``kind`` that concerns the officer in ``capacity``, or None."""
     return next((e for e in reversed(matter.all(kind)) if e.payload.capacity is capacity), None)
 
 
 def capacity_fits_status(matter: Matter, act: Act[Assignment]) -> None:
-    """The case needs an officer in this capacity at its present stage."""
+    """Raise ``CapacityNotNeeded`` unless the case needs an officer in the requested capacity at its current stage."""
     if act.payload.capacity not in ASSIGNABLE[matter.status]:
         raise errors.CapacityNotNeeded
 
@@ -282,10 +302,10 @@ def capacity_fits_status(matter: Matter, act: Act[Assignment]) -> None:
 def handles_no_opposite_case(
     respondent: str, units: Collection[str], handled: Collection[tuple[str, Collection[str]]]
 ) -> None:
-    """An officer must not handle two open cases in which the same two units accuse each other. Raises CrossReport.
+    """Raise ``CrossReport`` if an officer would handle two open cases in which the same two units accuse each other.
 
-    ``units``: all units of the new case. ``handled``: the respondent and all units of each open case that the officer
-    handles.
+    ``respondent`` and ``units`` describe the new case. ``handled`` holds the respondent and all units of each open case
+    that the officer already handles.
     """
     opposite = ((other, theirs) for other, theirs in handled if other != respondent)
     if any(other in units and respondent in theirs for other, theirs in opposite):
@@ -338,15 +358,18 @@ RULES: Mapping[tuple[Procedure, Action], tuple[Holds, ...]] = {
 
 
 def lent_to(is_from_outside: bool, action: Action) -> frozenset[Capacity]:
-    """A person from outside counts as the organ to take on the case, and for nothing else."""
+    """Return the extra capacities granted to an external decider or reviewer for ``action``.
+
+    An external person counts as the organ for the assignment action only.
+    """
     return frozenset({Capacity.ORGAN} if is_from_outside and action is Action.ASSIGNMENT else ())
 
 
 def check(matter: Matter, act: Act[ActionInput], own: frozenset[Capacity]) -> StrEnum:
-    """The status of the matter after ``act``, for a caller with the capacities ``own``.
+    """Check that a caller with the capacities ``own`` may take an action, and return the matter's next status.
 
-    Checks the capacity first, then the status, then the rules. Without a subject, the service itself acts, and only the
-    status is checked.
+    The capacity is checked first, then the status, then the preconditions. If the action has no subject, the service
+    itself is acting, and only the status is checked.
     """
     rule = matter.procedure.rules[act.action]
     if act.subject is not None and not rule.by & (own | lent_to(act.is_from_outside, act.action)):

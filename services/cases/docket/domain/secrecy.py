@@ -1,9 +1,9 @@
-"""Keeps names out of the texts that leave the organ: who reported a unit, and whom a case without a breach was about (Art. 22).
+"""Detects confidential names in texts that officers write for readers outside the association (Art. 22).
 
-A text leaves the organ if an officer writes it into an entry that others can read. Names also count if they are typed in
-another way: in full width or another case, with spaces or brackets, or without the legal form of the company. An officer
-whose text was refused must put it differently. There is no way around this, because whoever approves an exception, its
-record would point at the reporter.
+The confidential names are those of reporters, and of the respondent in a case where no breach was found. Variant
+spellings also match: full-width characters, different case, added spaces or brackets, or a missing legal suffix such as
+"Ltd.". An officer whose text is rejected must rephrase it. There is no override, because the record of an approved
+exception would itself point to the reporter.
 """
 
 import re
@@ -26,13 +26,13 @@ ORGAN = frozenset(
         Capacity.REVIEWER,
     }
 )
-"""Who may know the reporters."""
+"""The capacities that may know the identity of reporters."""
 
 READ_BY_ALL_MEMBERS = frozenset({Action.PUBLICATION, Action.ADDENDUM, Action.REJECTION})
-"""The actions whose texts are in a published result or its supervision pack."""
+"""The actions whose texts all members can read in a published result or its supervision pack."""
 
 FEWEST_LETTERS, FEWEST_CHARACTERS = 6, 4
-"""A name without the legal form counts from this length. The first number is for Latin letters and digits."""
+"""Minimum lengths for a shortened company name to count as a match: in ASCII characters, and in other scripts."""
 
 _LEGAL_FORM = re.compile(
     r"(?:集团|控股|股份|有限|责任)*(?:公司|集团)$"
@@ -43,14 +43,15 @@ _TAKEN = "\0"
 
 
 def leaves_the_organ(author: Capacity | None, readers: Collection[Capacity]) -> bool:
-    """Whether an entry was written by an officer and is read by others."""
+    """Check whether an entry is written by an officer and visible to readers outside the association."""
     return author in ORGAN and not ORGAN.issuperset(readers)
 
 
 def hides_respondent(matter: Matter, action: Action) -> bool:
-    """Whether all members can read a text of ``action``, and must not learn whom the case is about.
+    """Check whether the text of ``action`` must not name the respondent, because all members can read it.
 
-    They read why a challenge was rejected whatever the result is, and it is not known yet.
+    This always applies to the rejection of a challenge, which is published whatever the result and is written before
+    the result is known.
     """
     if action not in READ_BY_ALL_MEMBERS:
         return False
@@ -58,10 +59,10 @@ def hides_respondent(matter: Matter, action: Action) -> bool:
 
 
 def check_names(content: Any, secret: Collection[str], known: Collection[str] = ()) -> None:
-    """Raise NamesSecretUnit if a text anywhere in ``content`` contains one of the names ``secret``.
+    """Raise ``NamesSecretUnit`` if any string in ``content`` contains one of the ``secret`` names.
 
-    ``content`` is built like a request body. ``known``: names that the readers know. They can contain a secret name, or be
-    part of one.
+    ``content`` is structured like a request body. ``known`` lists the names that the readers already know, which may
+    contain a secret name or be part of one.
     """
     secret_forms = {form: name for name in secret for form in forms_of(name)}
     known_forms = {form for name in known for form in forms_of(name)}
@@ -75,7 +76,10 @@ def check_names(content: Any, secret: Collection[str], known: Collection[str] = 
 
 
 def forms_of(name: str) -> set[str]:
-    """How people write a name, each without case, spaces and punctuation."""
+    """Return the normalized variants of a name, with and without bracketed parts and legal suffixes.
+
+    Each variant is case-folded and has no spaces or punctuation.
+    """
     plain = unicodedata.normalize("NFKC", name).casefold()
     short = {plain, _IN_BRACKETS.sub("", plain)}
     for form in tuple(short):
@@ -91,7 +95,7 @@ def _is_distinctive(form: str) -> bool:
 
 
 def _texts(content: Any, pointer: str = "") -> Iterator[tuple[str, str]]:
-    """All texts in ``content`` with their JSON pointers."""
+    """Yield a ``(JSON pointer, string)`` pair for every string nested in ``content``."""
     if isinstance(content, str):
         yield pointer, content
     elif isinstance(content, Mapping):
@@ -103,7 +107,7 @@ def _texts(content: Any, pointer: str = "") -> Iterator[tuple[str, str]]:
 
 
 def _names_in(text: str, secret: Mapping[str, str], known: Collection[str]) -> set[str]:
-    """The names in ``text``. A longer name hides the shorter ones in it."""
+    """Return the secret names that occur in ``text``. A name is ignored where it is part of a longer matching name."""
     letters_of = {
         character: "".join(filter(str.isalnum, unicodedata.normalize("NFKC", character).casefold()))
         for character in set(text)
@@ -125,7 +129,7 @@ def _names_in(text: str, secret: Mapping[str, str], known: Collection[str]) -> s
 
 
 def _in_a_word(letters: Sequence[tuple[str, int]], place: int) -> bool:
-    """Whether ``place`` is between two Latin letters or digits of one word."""
+    """Check whether ``position`` lies inside a word, between two adjacent ASCII letters or digits."""
     if not 0 < place < len(letters):
         return False
     (before, at), (after, next_at) = letters[place - 1], letters[place]

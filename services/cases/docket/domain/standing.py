@@ -1,6 +1,6 @@
-"""What stands in a case: its findings, one for each allegation, and its measure (Art. 22, 23).
+"""The findings and the sanction currently in force in a violation case, derived from its docket (Art. 22, 23).
 
-A case is what its docket says. Rules, results and events ask here, and never read a ruling themselves.
+The docket is the source of truth. Rules, results and events use this module instead of reading individual rulings.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -24,9 +24,10 @@ BY_WEIGHT = (None, "circular", "cancellation")
 
 @dataclass(frozen=True, slots=True)
 class Standing:
-    """The served allegations, the findings by the number of their allegation, and the measure.
+    """The current state of a violation case: served allegations, findings by allegation number, and sanction (measure).
 
-    ``imposed_in``: the number of the entry that imposed the measure. ``effective_on``: the day that it named for a cancellation.
+    ``imposed_in`` is the number of the docket entry that imposed the measure. ``effective_on`` is the date that this
+    entry set for a membership cancellation.
     """
 
     allegations: Sequence[Allegation] = ()
@@ -37,42 +38,47 @@ class Standing:
 
     @property
     def breaches(self) -> Mapping[int, str]:
-        """The infringed provision of each allegation with an established breach."""
+        """The infringed provision by allegation number, for the allegations with an established breach."""
         return {one.number: self.provision_of(one) for one, is_breach in self.found if is_breach}
 
     @property
     def found(self) -> list[tuple[Allegation, bool]]:
-        """Each allegation that has a finding, and whether a breach is established."""
+        """The allegations that have a finding, each paired with whether a breach is established."""
         judged = (one for one in self.allegations if one.number in self.findings)
         return [(one, self.findings[one.number].is_established) for one in judged]
 
     @property
     def applied(self) -> list[tuple[str, int]]:
-        """The infringed provisions, or the examined ones if none was, each with the version of the convention that counted."""
+        """The infringed provisions, or the examined ones if none was infringed, each with the applicable convention
+        version.
+        """
         counted = [one for one, is_breach in self.found if is_breach] or self.allegations
         return sorted({(self.provision_of(one), one.convention_version) for one in counted})
 
     @property
     def allows_measure(self) -> bool:
-        """True if the three conditions for a measure hold for one allegation (Art. 23)."""
+        """Whether at least one finding meets all three conditions for a sanction (Art. 23)."""
         return any(finding.allows_measure for finding in self.findings.values())
 
     def provision_of(self, allegation: Allegation) -> str:
-        """The provision that the finding names, or else the alleged one."""
+        """Return the provision named in the allegation's finding, falling back to the alleged provision."""
         finding = self.findings.get(allegation.number)
         return (finding and finding.provision) or allegation.provision
 
     def is_heavier_than(self, before: "Standing") -> bool:
-        """True if the measure is heavier, or an allegation is a breach that was none."""
+        """Check whether this state has a harsher sanction than ``before``, or a breach on an additional allegation."""
         has_risen = BY_WEIGHT.index(self.measure) > BY_WEIGHT.index(before.measure)
         return has_risen or not self.breaches.keys() <= before.breaches.keys()
 
     def adds_to(self, before: "Standing") -> bool:
-        """True if something is held against the unit that was not: it is heavier, or a breach has another provision."""
+        """Check whether this state holds anything new against the unit compared with ``before``.
+
+        That is a harsher sanction, an additional breach, or a breach under a different provision.
+        """
         return self.is_heavier_than(before) or not self.breaches.items() <= before.breaches.items()
 
     def after(self, payload: ActionInput, number: int = 0) -> "Standing":
-        """What stands after the entry ``number``, which says ``payload``."""
+        """Return the state of the case after applying ``payload``, the payload of docket entry ``number``."""
         match payload:
             case Service():
                 return Standing(payload.allegations)
@@ -95,14 +101,20 @@ class Standing:
 
 
 def _with(stands: Standing, findings: Iterable[Finding]) -> Standing:
-    """A finding without a provision keeps the one that stands."""
+    """Return a copy of the case state with ``findings`` merged in. A finding without a provision keeps the current
+    one.
+    """
     named = {one.number: stands.provision_of(one) for one in stands.allegations}
     new = (replace(f, provision=f.provision or named.get(f.allegation)) for f in findings)
     return replace(stands, findings={**stands.findings, **{f.allegation: f for f in new}})
 
 
 def _measure_after(stands: Standing, payload: Reconsideration) -> Measure | None:
-    """A measure stays as long as a finding allows it. ``replaced`` alone means a circular instead of a cancellation."""
+    """Return the sanction that applies after a reconsideration with the outcome ``replaced``.
+
+    An explicit measure takes precedence. If only findings change, the current measure remains as long as a finding
+    allows it. If neither is given, a cancellation is reduced to a circular.
+    """
     if payload.measure is not None:
         return None if payload.measure == "none" else payload.measure
     if payload.findings:
@@ -119,7 +131,7 @@ def _imposing(
 
 
 def standing_of(entries: Iterable[tuple[int, ActionInput]]) -> Standing:
-    """What stands after these entries of a docket, each with its number."""
+    """Replay docket entries, given as ``(number, payload)`` pairs, and return the resulting findings and sanction."""
     stands = Standing()
     for number, payload in entries:
         stands = stands.after(payload, number)

@@ -1,6 +1,7 @@
-"""A case that waits for the police, a court or an authority.
+"""Rules for suspending a violation case while waiting for the police, a court or an authority.
 
-A wait is an extension of the whole case, and the latest one counts. So a wait ends early by one that names today.
+A suspension is recorded as an extension of the whole case, and only the latest one applies. To end a suspension early,
+an officer records a new one that ends today.
 """
 
 from collections.abc import Iterator
@@ -24,11 +25,13 @@ HELD_UP = frozenset(
         Action.RECONSIDERATION,
     }
 )
-"""What ends a case or publishes it. All sides can go on writing while it waits."""
+"""The actions that end or publish a case, which are blocked during a suspension. All sides can still submit
+statements.
+"""
 
 LONGEST_ALONE = timedelta(days=366)
 WARNING = timedelta(days=7)
-"""A unit relies on the last day that it was told. If a wait ends early, it keeps this time at least."""
+"""The minimum notice that a unit gets when a suspension ends early, since it relies on the announced due date."""
 
 
 def _waits(matter: Matter) -> list[Entry[Extension]]:
@@ -36,25 +39,31 @@ def _waits(matter: Matter) -> list[Entry[Extension]]:
 
 
 def goes_on(matter: Matter, today: date, before: int | None = None) -> date:
-    """The day from which the terms of a matter run: ``today``, unless it waits. ``before``: as it was before this entry."""
+    """Return the date from which a matter's deadlines run: the end of its suspension, or ``today`` if not suspended.
+
+    If ``before`` is given, only the suspensions recorded before that entry number are considered.
+    """
     days = [e.payload.until for e in _waits(matter) if before is None or e.number < before]
     return max([today, *days[-1:]])
 
 
 def check_does_not_wait(matter: Matter, today: date) -> None:
-    """Raises CaseWaits."""
+    """Raise ``CaseWaits`` if the case is currently suspended."""
     if (due_on := goes_on(matter, today)) > today:
         raise CaseWaits(due_on=due_on.isoformat())
 
 
 def check_day(matter: Matter, until: date, today: date) -> None:
-    """The day to look again is a coming one, or today to end a wait. Raises DeadlineNotRunning."""
+    """Raise ``DeadlineNotRunning`` unless a suspension ends on a future date, or today to lift a current suspension."""
     if until < today or until == today == goes_on(matter, today):
         raise DeadlineNotRunning
 
 
 def time_added(matter: Matter, zone: ZoneInfo) -> Iterator[tuple[Entry[Extension], timedelta]]:
-    """Each wait with the time by which it moved the last days. It is negative if it shortened an earlier one."""
+    """Yield each suspension entry with the time by which it shifted the case's deadlines.
+
+    The time is negative if the entry shortened an earlier suspension.
+    """
     for entry in _waits(matter):
         entered_on = civil_day(entry.entered_at, zone)
         yield entry, entry.payload.until - goes_on(matter, entered_on, entry.number)
@@ -63,7 +72,11 @@ def time_added(matter: Matter, zone: ZoneInfo) -> Iterator[tuple[Entry[Extension
 def check_not_alone(
     matter: Matter, until: date, officer: Subject | None, today: date, zone: ZoneInfo
 ) -> None:
-    """Nobody buries a case: the organ looks again within a year, and after a year in all another officer must. Raises WaitsTooLong."""
+    """Raise ``WaitsTooLong`` if a suspension would exceed the one-year limit.
+
+    A single suspension lasts at most a year, and after a year in total another officer must renew it. This prevents one
+    officer from shelving a case indefinitely.
+    """
     alone, since = timedelta(), goes_on(matter, today)
     for entry, added in time_added(matter, zone):
         is_second_look = entry.subject != officer and added > timedelta()
@@ -74,7 +87,10 @@ def check_not_alone(
 
 
 def last_day_after(matter: Matter, deadline: Deadline, until: date, today: date) -> date:
-    """The last day of a running deadline if the case waits from ``today`` to ``until``. It keeps the days that it has left."""
+    """Return the new due date of a running deadline if the case is suspended from ``today`` to ``until``.
+
+    The deadline keeps its remaining days.
+    """
     due_on = deadline.due_on + (until - goes_on(matter, today))
     if deadline.rule in ORGAN_DEADLINES:
         return due_on

@@ -1,4 +1,4 @@
-"""Effects of a docket entry on the deadlines of its matter, requests for more time, and reminders."""
+"""Deadline calculations for matters: the effects of docket entries, extension requests and reminders."""
 
 from collections.abc import Collection, Iterator
 from dataclasses import replace
@@ -44,11 +44,11 @@ def deadlines_after(
     zone: ZoneInfo,
     party: str | None = None,
 ) -> list[Deadline]:
-    """The deadlines that an entry of ``action`` starts, restarts, moves or meets, in their new state.
+    """Return the deadlines that a new docket entry starts, restarts, moves or meets, in their new state.
 
-    ``now`` is the time of the entry. ``party``: the unit that makes it. No party can move the last day of the others alone: it
-    restarts a term only in turn, and extends it only if all parties ask for that. A restart never shortens an extended
-    deadline. In a case that waits, terms count from the day on which it goes on.
+    ``now`` is the time of the entry and ``party`` is the unit that makes it. A party cannot move the other parties'
+    deadline on its own: it restarts a deadline only when it is its turn, and extends one only if all parties request
+    that. A restart never shortens an extended deadline. In a suspended case, deadlines count from the resumption date.
     """
     entered_on = civil_day(now, zone)
     running = {key: d for key, d in matter.deadlines.items() if d.is_running}
@@ -56,7 +56,7 @@ def deadlines_after(
         moved = {
             key: rulebook.working_day(last_day_after(matter, deadline, payload.until, entered_on))
             for key, deadline in running.items()
-            if deadline.ends_at > now  # the timer can be behind
+            if deadline.ends_at > now  # the timer may not have marked it as missed yet
         }
         return list(_running(moved, payload.until, rulebook, zone))
     today = goes_on(matter, entered_on)
@@ -73,13 +73,13 @@ def deadlines_after(
 def _met_by(
     matter: Matter, action: Action, payload: ActionInput, running: Collection[str]
 ) -> set[str]:
-    """The running deadlines that an entry meets."""
+    """Return the keys of the running deadlines that a docket entry satisfies."""
     meets = matter.procedure.rules[action].meets
     met = {key for key in running if RUNNING in meets or key in meets}
     if isinstance(payload, Statement) and not payload.complete:
         met &= ORGAN_DEADLINES
     if action is Action.RESPONSE and open_reopening(matter):
-        met -= {RECONSIDERATION}  # an answer to the organ does not give up the unit's own request
+        met -= {RECONSIDERATION}  # responding to a reopening does not waive the unit's own request
     return met
 
 
@@ -92,7 +92,7 @@ def _started_by(
     rulebook: Rulebook,
     today: date,
 ) -> dict[str, date]:
-    """The last days of the deadlines that an entry starts or restarts."""
+    """Return the due dates, by deadline key, of the deadlines that a docket entry starts or restarts."""
     started: Collection[str] = matter.procedure.rules[action].starts
     if RUNNING in started:
         started = () if _took_last_step(matter, party) else running
@@ -103,20 +103,23 @@ def _started_by(
 
 
 def _closed_remedies(matter: Matter, payload: ActionInput) -> set[str]:
-    """The deadlines of remedies that do not start again. Each exists once, unless a review adds to a decision."""
+    """Return the keys of the objection and reconsideration deadlines that must not restart.
+
+    Each remedy is available once, unless a review holds something new against the respondent.
+    """
     if isinstance(payload, Reconsideration):
         closed = set() if can_ask_after(matter, payload) else {RECONSIDERATION}
     else:
         closed = {ONLY_IN_TIME[e.action] for e in matter.entries if e.action in ONLY_IN_TIME}
     if not matter.holders_of(Capacity.REPORTER):
-        closed.add(ONLY_IN_TIME[Action.OBJECTION])  # nobody can object about a tip
+        closed.add(ONLY_IN_TIME[Action.OBJECTION])  # a tip has no reporter who could object
     return closed
 
 
 def _moved_by(
     matter: Matter, payload: ActionInput, party: str | None, rulebook: Rulebook, today: date
 ) -> dict[str, date]:
-    """The new last day after an extension, a request for one, or its refusal."""
+    """Return the new due date, by deadline key, after an extension, an extension request or its refusal."""
     match payload:
         case Extension(deadline=key) if party:
             agreed = agreed_last_day(matter, payload, party)
@@ -125,7 +128,7 @@ def _moved_by(
             return {key: payload.until}
         case ExtensionRefusal(deadline=key):
             left = rulebook.working_day(last_day_if_refused(matter, key, today))
-            # If the unit asked for a day off, the next working day would give it more than it asked for.
+            # If the unit requested a non-working day, the next working day would give it more time than it requested.
             return {key: min(left, matter.deadlines[key].due_on)}
     return {}
 
@@ -133,7 +136,7 @@ def _moved_by(
 def _running(
     last_days: dict[str, date], today: date, rulebook: Rulebook, zone: ZoneInfo
 ) -> Iterator[Deadline]:
-    """The deadlines with these last days, whose time counts from ``today``."""
+    """Yield a running ``Deadline`` for each due date, with any first reminder set halfway from ``today``."""
     for key, due_on in last_days.items():
         halfway = today + timedelta(days=_half_of((due_on - today).days, rulebook))
         remind_on = rulebook.working_day(halfway) if is_reminded_of(key) else None
@@ -143,13 +146,16 @@ def _running(
 
 
 def _took_last_step(matter: Matter, party: str | None) -> bool:
-    """True if nobody else has done anything since an entry of ``party``."""
+    """Check whether ``party`` wrote the latest docket entry that has an author."""
     authors = [entry.member_id or entry.subject for entry in matter.entries]
     return party is not None and next(filter(None, reversed(authors)), None) == party
 
 
 def entries_since(matter: Matter, rule: str) -> list[Entry[Any]]:
-    """The entry that last started the deadline ``rule``, and all later ones. The service starts it anew for a new respondent."""
+    """Return the docket entry that last started the deadline ``rule``, and all later entries.
+
+    An extension added by the service itself, which happens for a new respondent, counts as a start.
+    """
     rules = matter.procedure.rules
     own = {rule, RUNNING}
     anew = [e for e in matter.all(Extension) if e.subject is None and e.payload.deadline == rule]
@@ -160,15 +166,15 @@ def entries_since(matter: Matter, rule: str) -> list[Entry[Any]]:
 
 
 def is_used(matter: Matter, rule: str) -> bool:
-    """True if the unit has made a statement since the deadline ``rule`` started."""
+    """Check whether the unit has submitted a statement since the deadline ``rule`` started."""
     rules, since = matter.procedure.rules, entries_since(matter, rule)
     return any(isinstance(e.payload, Statement) and rule in rules[e.action].meets for e in since)
 
 
 def open_request(matter: Matter, rule: str) -> ExtensionRequest | None:
-    """The respondent's request for more time that the organ has not answered, or None.
+    """Return the respondent's unanswered request to extend the deadline ``rule``, or None.
 
-    Until the organ answers, the deadline ends on the day for which the respondent asked.
+    Until the association answers, the deadline ends on the requested date.
     """
     payload = [
         e.payload for e in entries_since(matter, rule) if isinstance(e.payload, AboutDeadline)
@@ -178,9 +184,9 @@ def open_request(matter: Matter, rule: str) -> ExtensionRequest | None:
 
 
 def last_day_if_refused(matter: Matter, rule: str, today: date) -> date:
-    """The last day of a running deadline if the organ refuses the open request for more time today.
+    """Return the due date that a running deadline would have if the pending extension request were refused today.
 
-    The unit has as many days left as when it asked, and at least one.
+    The unit keeps as many days as it had left when it made the request, and at least one.
     """
     request, due_on = open_request(matter, rule), matter.deadlines[rule].due_on
     if request is None:
@@ -189,13 +195,15 @@ def last_day_if_refused(matter: Matter, rule: str, today: date) -> date:
 
 
 def longest_extension(rule: str) -> str:
-    """The key of the term by which the deadline ``rule`` can be extended in all."""
+    """Return the rulebook key that limits the total extension of the deadline ``rule``."""
     whose = "organ_" if rule in ORGAN_DEADLINES else ""
     return f"{rule.partition('.')[0]}.{whose}extension_term"
 
 
 def latest_last_day(matter: Matter, rule: str, rulebook: Rulebook, zone: ZoneInfo) -> date:
-    """The latest day to which the deadline ``rule`` can be extended. The time in which the case waits does not count."""
+    """Return the latest date to which the deadline ``rule`` can be extended. Suspensions do not count toward the
+    limit.
+    """
     start = entries_since(matter, rule)[0]
     started_on = goes_on(matter, civil_day(start.entered_at, zone), start.number)
     waits = (added for entry, added in time_added(matter, zone) if entry.number > start.number)
@@ -208,18 +216,26 @@ def _half_of(days: int, rulebook: Rulebook) -> int:
 
 
 def is_reminded_of(rule: str) -> bool:
-    """True if units get a reminder of this deadline. They get one only for actions that they must take."""
+    """Check whether units are reminded of the deadline ``rule``. Reminders are sent only for their mandatory
+    actions.
+    """
     return rule not in ORGAN_DEADLINES | OPTIONAL_DEADLINES
 
 
 def reminded(deadline: Deadline, now: datetime, zone: ZoneInfo) -> Deadline:
-    """The deadline after a reminder. The first reminder comes halfway, the second and last one on the last day."""
+    """Return the deadline with its next reminder scheduled, after a reminder has been sent.
+
+    The first reminder is sent halfway through the period, and the second and final one on the due date.
+    """
     last_day = morning_of(deadline.due_on, zone)
     return replace(deadline, remind_at=last_day if last_day > now else None)
 
 
 def moved(deadline: Deadline, due_on: date, zone: ZoneInfo) -> Deadline:
-    """The deadline with a later last day, because its own is a day off. The reminder of the last day goes with it."""
+    """Return the deadline postponed to ``due_on`` because its due date became a non-working day.
+
+    The reminder on the due date moves with it.
+    """
     remind_at = deadline.remind_at
     if is_reminded_of(deadline.rule) and remind_at in (None, morning_of(deadline.due_on, zone)):
         remind_at = morning_of(due_on, zone)
@@ -227,14 +243,14 @@ def moved(deadline: Deadline, due_on: date, zone: ZoneInfo) -> Deadline:
 
 
 def reminders_of(deadline: Deadline, zone: ZoneInfo) -> Iterator[datetime]:
-    """When the coming reminders of a deadline are due."""
+    """Yield the times of a deadline's upcoming reminders."""
     while deadline.remind_at is not None:
         yield deadline.remind_at
         deadline = reminded(deadline, deadline.remind_at, zone)
 
 
 def last_day_for_units(changed: list[Deadline]) -> date | None:
-    """The latest day among the running deadlines in ``changed`` that bind units, or None."""
+    """Return the latest due date among the running deadlines in ``changed`` that apply to units, or None."""
     return max(
         (d.due_on for d in changed if d.is_running and d.rule not in ORGAN_DEADLINES), default=None
     )

@@ -1,4 +1,4 @@
-"""The response for an uploaded document."""
+"""Response model for uploaded documents."""
 
 from datetime import datetime
 from typing import Annotated, Literal
@@ -10,7 +10,7 @@ from shared.http.views import View, shown
 
 
 class DocumentOut(View):
-    """An uploaded document. It is deleted after a day unless it is used in an entry."""
+    """An uploaded document. It is deleted after a day unless it is attached to a docket entry."""
 
     model_config = shown(
         {
@@ -40,5 +40,7 @@ class DocumentOut(View):
     erased_because: str | None
     erasure_waits_until: Annotated[
         datetime | None,
-        Field(description="An officer has asked to erase it. A second one can agree until then."),
+        Field(
+            description="The deadline for a second officer to approve a pending erasure request. Null if there is no such request."
+        ),
     ]

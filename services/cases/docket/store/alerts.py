@@ -1,4 +1,4 @@
-"""Queries for what needs the attention of officers but has no deadline."""
+"""Queries for alerts: situations that need an officer's attention but have no deadline."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -13,7 +13,7 @@ from shared.db.transaction import Reader, Transaction
 
 
 async def is_hidden_from_an_officer(tx: Transaction, matter_ids: Sequence[str]) -> bool:
-    """True if an officer has declared a conflict of interest with a unit in one of these matters."""
+    """Check whether any officer has declared a conflict of interest with a unit in one of these matters."""
     found: bool = await tx.value(
         """
         SELECT EXISTS (
@@ -35,7 +35,11 @@ _CONFLICTS = f"""
     WHERE p.until IS NULL AND p.capacity IN ({listed(HANDLERS)}) AND m.status NOT IN ({listed(OVER)})
       AND coalesce(least(r.valid_until, r.removed_at), 'infinity') > p.since
 """  # noqa: S608 - only names of capacities and statuses
-"""SQL: the officers of open matters who have had a mandate of one of its units since their assignment."""
+"""SQL query for conflicts of interest in open matters.
+
+Selects the assigned officers and mediators who have held a mandate to represent one of the matter's units since their
+assignment.
+"""
 
 CONFLICTS: ColumnElement[Any] = literal_column(
     f"""(
@@ -43,7 +47,7 @@ CONFLICTS: ColumnElement[Any] = literal_column(
     FROM ({_CONFLICTS}) AS conflict WHERE matter_id = matters.id
     )"""  # noqa: S608 - a constant
 )
-"""SQL: those of one matter, or null."""
+"""SQL expression: the conflicts of interest in one matter as a JSON array, or null if there are none."""
 
 _BY_MANDATE = text(
     f"SELECT DISTINCT matter_id, holder FROM ({_CONFLICTS}) AS conflict WHERE representative_id = ANY (:ids)"  # noqa: S608 - a constant
@@ -51,7 +55,9 @@ _BY_MANDATE = text(
 
 
 async def conflicts_by(db: Reader, representative_ids: Sequence[str]) -> list[tuple[str, str]]:
-    """The ``matter_id`` and the ``holder`` of each conflict of interest that these mandates cause."""
+    """Return a ``(matter id, officer)`` pair for each conflict of interest caused by these representatives'
+    mandates.
+    """
     return [
         (row.matter_id, row.holder) for row in await db.rows(_BY_MANDATE, ids=representative_ids)
     ]
@@ -63,14 +69,14 @@ _IN_MEDIATIONS = text(
 
 
 async def count_conflicts_of_mediator(db: Reader, holder: str) -> int:
-    """The number of mediations in which this person has got a mandate from a party."""
+    """Count the open mediations in which this mediator has held a mandate to represent a party since being assigned."""
     count: int = await db.value(_IN_MEDIATIONS, holder=holder)
     return count
 
 
 @dataclass(frozen=True, slots=True)
 class Alert:
-    """A matter that needs the attention of an officer, and the rule that says why."""
+    """A matter that needs an officer's attention. ``rule`` identifies the reason."""
 
     matter_id: str
     rule: str
@@ -95,9 +101,9 @@ _OPEN_ALERTS = text(
 
 
 async def open_alerts(db: Reader) -> list[Alert]:
-    """The ``matter_id`` and the ``rule`` of each alert that no officer has answered.
+    """Return the alerts to which no officer has responded yet.
 
-    A colleague's note answers a conflict of interest, and so does a mediator's session with the parties. Any entry of an officer
-    answers a unit's submission in a suspended case.
+    A conflict-of-interest alert is cleared by a colleague's note or by a mediator's session with the parties. An alert
+    about a unit's submission in a suspended case is cleared by any entry from an officer.
     """
     return from_rows(Alert, await db.rows(_OPEN_ALERTS))

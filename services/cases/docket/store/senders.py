@@ -5,7 +5,7 @@ from shared.db.transaction import Transaction
 
 
 async def senders_in(tx: Transaction, file_id: str, source_id: str | None) -> dict[str, Sender]:
-    """The senders of the reports in a file, and in the file of the matter ``source_id``, by report."""
+    """Return the postal senders of the reports in a case file and in the file of ``source_id``, keyed by report id."""
     rows = await tx.rows(
         """
         SELECT s.matter_id, s.name, s.postal_address FROM senders AS s JOIN matters AS m ON m.id = s.matter_id
@@ -18,7 +18,7 @@ async def senders_in(tx: Transaction, file_id: str, source_id: str | None) -> di
 
 
 async def reported_in_file_of(tx: Transaction, matter_id: str) -> set[str]:
-    """The units that were reported in the file of a matter."""
+    """Return the units that were reported in any matter of the same case file as ``matter_id``."""
     rows = await tx.rows(
         """
         SELECT p.holder FROM participants AS p JOIN matters AS m ON m.id = p.matter_id

@@ -1,4 +1,4 @@
-"""Notifies case officers and mediators of what needs their attention but has no deadline, such as an approval."""
+"""Notifies case officers and mediators of tasks that have no deadline, such as a pending approval."""
 
 from collections.abc import Sequence
 from typing import Literal
@@ -22,9 +22,10 @@ async def notify_officers(
     *people: Subject,
     role: Literal["case_officer", "mediator"] = "case_officer",
 ) -> None:
-    """Put a notice into the inbox of ``role``, and e-mail a link to ``people``.
+    """Send a notice to the shared inbox of ``role``, and e-mail a link to ``people``.
 
-    All officers with a role share one inbox. So the notice names no matter, and is left out if one of them must not know of the matter.
+    All officers with a role share one inbox. The notice therefore names no matter, and is skipped if the matter must be
+    hidden from one of them.
     """
     if not await is_hidden_from_an_officer(tx, matter_ids):
         await tx.publish(OfficersAlerted(turn_id=new_id("trn"), role=role, stage=stage))

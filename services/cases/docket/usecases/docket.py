@@ -1,7 +1,7 @@
 """Adds entries to dockets. Every action on a matter adds one entry.
 
-Most routes only call ``enter``. A use case with several entries locks the matter once and passes it on: each function
-returns the matter in its new state.
+Most routes only call ``enter``. A use case that adds several entries locks the matter once and passes it along: each
+function returns the updated matter.
 """
 
 import secrets
@@ -62,15 +62,18 @@ S_co = TypeVar("S_co", bound=ActionInput, covariant=True)
 
 @dataclass(frozen=True, slots=True)
 class Content(Generic[S_co]):
-    """The content of an entry. ``more``: details that are only for its readers. No rule uses them."""
+    """The content of a new docket entry: text, payload and attached documents.
+
+    ``more`` holds extra details that are shown to readers but not used by any business rule.
+    """
 
     text: str | None = None
-    payload: S_co = NOTHING  # type: ignore[assignment]  # without a request field, nothing more is said
+    payload: S_co = NOTHING  # type: ignore[assignment] # an action without request fields has an empty payload
     exhibits: Sequence[Exhibit] = ()
     more: Mapping[str, Any] = field(default_factory=dict)
 
     def as_sent(self) -> dict[str, Any]:
-        """All texts of the entry, in the places that they have in a request body."""
+        """Return the entry's payload, text and document titles, structured like the request body."""
         documents = [{"title": exhibit.title} for exhibit in self.exhibits]
         text = {} if self.text is None else {"text": self.text}
         return {**as_json(self.payload), **text, "documents": documents}
@@ -89,9 +92,10 @@ async def open_matter(
     *,
     source_id: str | None = None,
 ) -> Matter:
-    """Open a matter with its participants and its first entry. Raises WrongCapacity.
+    """Create a matter with its participants and its first docket entry.
 
-    ``people``: the capacity of each participant.
+    ``people`` maps each participant's holder id to its capacity. Raises ``WrongCapacity`` if ``actor`` may not take
+    ``action``.
     """
     matter_id = new_id(procedure.prefix)
     taking_part = [Participant(holder, capacity, tx.now) for holder, capacity in people.items()]
@@ -124,9 +128,10 @@ async def enter(
     content: Content[ActionInput] = EMPTY,
     expected: Expected = ANY_VERSION,
 ) -> Matter:
-    """Take ``action`` on a matter that ``actor`` can see. Returns the matter in its new state.
+    """Lock a matter, take ``action`` on it as ``actor``, and return the updated matter.
 
-    Raises NotFound, Outdated, and the refusals of ``domain.rules.check``.
+    Raises ``NotFound`` if the actor cannot see the matter, ``Outdated`` on a version mismatch, and the errors of
+    ``domain.rules.check``.
     """
     matter = await matters.lock_matter(tx, matter_id, actor)
     expected.check(matter.version)
@@ -140,7 +145,7 @@ async def act(
     actor: Actor,
     content: Content[ActionInput] = EMPTY,
 ) -> Matter:
-    """Like ``enter``, but for a matter that is already locked."""
+    """Check and take ``action`` on a matter that is already locked, and return the updated matter."""
     who = actor.subject, actor.member_id, is_from_outside(actor, matter.id)
     asked = Act(action, content.payload, tx.now, tx.today, *who)
     status = check(matter, asked, capacities_of(matter, actor))
@@ -150,13 +155,13 @@ async def act(
 async def enter_by_service(
     tx: Transaction, matter: Matter, action: Action, content: Content[ActionInput] = EMPTY
 ) -> Matter:
-    """Add an entry without an author: the result of another entry, a deadline or an event."""
+    """Add a system-generated docket entry without an author, triggered by another entry, a deadline or an event."""
     status = matter.procedure.after(matter.status, action)
     return await carry_out(tx, replace(matter, status=status), action, None, content)
 
 
 async def lock_named_matter(tx: Transaction, matter_id: str, actor: Actor) -> Matter:
-    """Lock a matter that a request body names. Raises SourceUnknown if the caller cannot see it."""
+    """Lock a matter referenced in a request body. Raises ``SourceUnknown`` if the caller cannot see it."""
     try:
         return await matters.lock_matter(tx, matter_id, actor)
     except NotFound:
@@ -164,7 +169,7 @@ async def lock_named_matter(tx: Transaction, matter_id: str, actor: Actor) -> Ma
 
 
 def capacities_of(matter: Matter, actor: Actor) -> frozenset[Capacity]:
-    """The capacities that ``actor`` has in ``matter`` now."""
+    """Return the capacities that ``actor`` currently has in ``matter``, including those granted by roles."""
     return (
         matter.capacities_of(holders(actor, matter.procedure.prefix))
         | CallerTraits.of(actor).by_role
@@ -179,9 +184,11 @@ async def carry_out(
     content: Content[ActionInput],
     instead: Rule | None = None,
 ) -> Matter:
-    """Do all that follows from an action that is allowed: keep secrets, write and seal its entry, and set the deadlines.
+    """Record an action that has already been authorized, and return the updated matter.
 
-    Publishes an event if units get a notice of the entry. ``instead``: other authors and readers than those of the table.
+    This checks the text for confidential names, appends the entry to the docket's hash chain, updates the deadlines,
+    and publishes the events that notify units. ``instead`` overrides the authors and readers defined in the lifecycle
+    table.
     """
     rule, number = instead or matter.procedure.rules[action], matter.version + 1
     subject, member_id = (actor.subject, actor.member_id) if actor else (None, None)
@@ -203,8 +210,10 @@ async def carry_out(
     in_dispute = matter.procedure is DISPUTE
     await add_exhibits(tx, matter.id, number, content.exhibits, in_dispute=in_dispute)
     rulebook = await rulebook_of(tx, matter)
-    if matter.procedure is VIOLATION_CASE or instead:  # offers only count once they are accepted
-        lines = lines_in(content.text, tx.today + timedelta(days=1))  # minutes begin with today
+    if matter.procedure is VIOLATION_CASE or instead:  # offers are tracked once accepted
+        lines = lines_in(
+            content.text, tx.today + timedelta(days=1)
+        )  # minutes begin with today's date
         await watch_lines(tx, matter.id, number, lines, rulebook)
     changed = deadlines_after(
         matter, action, content.payload, rulebook, tx.now, tx.zone, party=member_id
@@ -231,11 +240,13 @@ async def carry_out(
 async def _publish(
     tx: Transaction, matter: Matter, readers: frozenset[Capacity], changed: list[Deadline]
 ) -> None:
-    """Announce the latest entry, and tell the units among its ``readers``."""
+    """Publish the events for the latest docket entry, and notify the units and private reporters among its
+    ``readers``.
+    """
     entry = matter.entries[-1]
     await tx.publish(DocketSealed(matter_id=matter.id, entry=entry.number, head=matter.head))
     if matter.procedure is INSPECTION:
-        return  # its audience is told in other words
+        return  # inspections notify their audience separately
     if entry.member_id and goes_on(matter, tx.today) > tx.today:
         await _alert_to_submission(tx, matter)
     for address in addresses_to_tell(matter, readers, entry.subject):
@@ -247,7 +258,11 @@ async def _publish(
 
 
 async def _alert_to_submission(tx: Transaction, matter: Matter) -> None:
-    """No deadline runs in a suspended case, so no officer would look at it. Further entries of the unit cause no new alert."""
+    """Alert the assigned officers that a unit has made a submission in a suspended case.
+
+    No deadline runs during a suspension, so the submission would otherwise go unnoticed. Consecutive entries by the
+    unit trigger only one alert.
+    """
     *earlier, _ = (entry for entry in matter.entries if entry.subject)
     if earlier[-1].member_id is None:
         handlers = [
@@ -264,11 +279,14 @@ async def tell_units(
     changed: list[Deadline],
     reminder: Due | None,
 ) -> None:
-    """Announce a new entry, and before that what it decides and which term it concerns."""
+    """Notify units of a new docket entry.
+
+    If the entry has an outcome or concerns a deadline, an event with those details is published first.
+    """
     last_day = reminder.due_on if reminder else last_day_for_units(changed)
     outcome, term = outcome_of(payload), term_of(changed, reminder)
     if outcome in ("circular", "cancellation") and matter.accused not in recipients:
-        outcome = None  # a buyer would read that the measure is against itself
+        outcome = None  # a successor would think that the measure is against itself
     if outcome or term:
         await tx.publish(MatterExplained(matter_id=matter.id, outcome=outcome, term=term))
     await tx.publish(
@@ -283,13 +301,13 @@ async def tell_units(
 
 
 async def rulebook_of(tx: Transaction, matter: Matter) -> Rulebook:
-    """The rulebook that was in force when the matter was opened."""
+    """Return the rulebook that was in force when the matter was opened."""
     return await find_rulebook(tx, matter.rulebook_version) or REFERENCE_RULEBOOK
 
 
 async def join(tx: Transaction, matter: Matter, holder: str, capacity: Capacity) -> Matter:
-    """Add a participant. Raises HasAnotherCapacity if the holder takes part or took part before."""
-    if holder == matters.POOL and matter.holders_of(capacity):  # it waits for a stand-in already
+    """Add a participant to a matter. Raises ``HasAnotherCapacity`` if the holder is or was already a participant."""
+    if holder == matters.POOL and matter.holders_of(capacity):  # already awaiting a substitute
         return matter
     if any(participant.holder == holder for participant in matter.participants):
         raise HasAnotherCapacity
@@ -299,7 +317,7 @@ async def join(tx: Transaction, matter: Matter, holder: str, capacity: Capacity)
 
 
 async def leave(tx: Transaction, matter: Matter, holder: str) -> Matter:
-    """End the participation of a holder. The holder can still see the earlier entries."""
+    """End a holder's participation in a matter. The holder can still see the earlier entries."""
     left = [
         replace(participant, until=tx.now)
         for participant in matter.participants
@@ -314,7 +332,7 @@ async def leave(tx: Transaction, matter: Matter, holder: str) -> Matter:
 
 
 async def rejoin(tx: Transaction, matter: Matter, participant: Participant) -> Matter:
-    """Restore a participation that has ended."""
+    """Restore a former participant to a matter."""
     back = replace(participant, until=None)
     await matters.save_participant(tx, matter.id, back)
     others = [p for p in matter.participants if p.holder != back.holder]

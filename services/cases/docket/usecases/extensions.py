@@ -1,4 +1,4 @@
-"""More time in disputes and violation cases (Art. 21 to 23)."""
+"""Deadline extensions in disputes and violation cases (Art. 21 to 23)."""
 
 from dataclasses import replace
 
@@ -17,9 +17,10 @@ from shared.kernel.actor import Actor
 async def ask_for_more_time(
     tx: Transaction, case_id: str, actor: Actor, content: Content[ExtensionRequest]
 ) -> Matter:
-    """Move a term of the respondent to the day for which it asks. Raises TooMuchTime.
+    """Record the respondent's extension request, which provisionally moves the deadline to the requested date.
 
-    The entry keeps the number of days that were left, for the case that the organ refuses.
+    The entry stores the number of days that were left, in case the association refuses the request. Raises
+    ``TooMuchTime``.
     """
     matter = await lock_matter(tx, case_id, actor)
     deadline = matter.deadlines.get(content.payload.deadline)
@@ -33,7 +34,10 @@ async def ask_for_more_time(
 async def extend(
     tx: Transaction, matter_id: str, actor: Actor, content: Content[Extension]
 ) -> Matter:
-    """Extend a deadline, ask the other parties of a dispute to extend it, or let a case wait. Raises TooMuchTime, WaitsTooLong."""
+    """Extend a deadline, propose an extension to the other parties of a dispute, or suspend a case.
+
+    Raises ``TooMuchTime`` or ``WaitsTooLong`` if the date exceeds the limit.
+    """
     matter = await lock_matter(tx, matter_id, actor)
     extended = await act(tx, matter, Action.EXTENSION, actor, content)
     if content.payload.deadline == WAITING:

@@ -1,4 +1,4 @@
-"""Checks that the texts of officers do not reveal a unit to readers who must not learn of it (Art. 22)."""
+"""Checks that texts written by officers do not reveal confidential unit names to their readers (Art. 22)."""
 
 from collections.abc import Collection
 from typing import Any
@@ -16,10 +16,12 @@ from shared.db.transaction import Transaction
 async def check_secrecy(
     tx: Transaction, matter: Matter, action: Action, readers: Collection[Capacity], content: Any
 ) -> None:
-    """Raise NamesSecretUnit if ``content`` names a reporter, the buyer of a respondent, or a respondent that must stay unknown.
+    """Raise ``NamesSecretUnit`` if ``content`` names a reporter, a respondent's successor, or a confidential
+    respondent.
 
-    ``readers``: of the new entry. A reporter may be named to itself. If a case is about the abuse of a report, members do not
-    learn whom it was about. Nobody learns the name or the address of somebody who reported by letter.
+    ``readers`` are the capacities that can see the new entry. A reporter may be named in an entry addressed to that
+    reporter. If a case concerns an abusive report, members must not learn which unit was reported. The name and address
+    of a person who reported by letter are never disclosed to others.
     """
     reporters = await reporters_in(tx, [matter.file_id], matter.source_id)
     known = {p.holder for p in matter.participants if p.is_unit and p.capacity in readers}
@@ -41,7 +43,10 @@ async def check_secrecy(
 async def refuse_names(
     tx: Transaction, secret: Collection[str], known: Collection[str], content: Any
 ) -> None:
-    """Raise NamesSecretUnit if ``content`` names a unit of ``secret``. ``known``: units that its readers know."""
+    """Raise ``NamesSecretUnit`` if ``content`` contains a name of one of the ``secret`` units.
+
+    ``secret`` and ``known`` are unit ids; ``known`` lists the units that the readers already know.
+    """
     if secret:
         names = await names_of(tx, [*secret, *known])
         check_names(

@@ -1,4 +1,4 @@
-"""Lines of a docket that begin with a day: closing them, reminding of them, and quoting them as evidence."""
+"""Use cases for watched days (dated commitments in a docket): closing them, sending reminders and quoting them."""
 
 import re
 from collections.abc import Collection, Mapping
@@ -43,7 +43,11 @@ _DISPUTE_ID = re.compile(rf"{DISPUTE.prefix}_[0-9a-f]{{32}}")
 
 
 async def watch_terms(tx: Transaction, matter: Matter, offer: int) -> None:
-    """Watch the terms of the settlement in the latest entry. One whose day has passed since the ``offer`` is late at once."""
+    """Start tracking the dated terms of the settlement in the latest docket entry.
+
+    ``offer`` is the entry number of the accepted offer. A term whose date has passed since the offer is overdue
+    immediately.
+    """
     offered_on = civil_day(matter.entries[offer - 1].entered_at, tx.zone)
     lines = lines_in(await text_of(tx, matter.id, offer), offered_on)
     await watch_lines(tx, matter.id, matter.version, lines, await rulebook_of(tx, matter))
@@ -58,9 +62,10 @@ async def review_day(
     *,
     is_done: bool,
 ) -> Matter:
-    """Enter whether a line is done, for those who can read the line. Raises WrongCapacity and DayUnknown.
+    """Record whether a watched line (a dated commitment) is done, in an entry visible to the line's readers.
 
-    The entry is a ``reminder``: it changes no status and no deadline, and all releases know it in disputes and cases.
+    The entry uses the ``reminder`` action, which changes no status or deadline and which all releases support in
+    disputes and cases. Raises ``WrongCapacity`` or ``DayUnknown``.
     """
     matter = await lock_matter(tx, matter_id, actor)
     own = speaking(matter.procedure, capacities_of(matter, actor))
@@ -79,7 +84,7 @@ async def review_day(
 
 
 async def remind_of_days(tx: Transaction, matter_id: str) -> bool:
-    """Remind the units of the lines of a matter whose reminder is due. Returns True if there were any."""
+    """Send units the due reminders for a matter's watched lines. Return True if any were due."""
     matter = await lock_matter(tx, matter_id)
     due = [d for d in await days_of(tx, matter_id) if d.remind_at and d.remind_at <= tx.now]
     await save_days(tx, *due)
@@ -88,7 +93,10 @@ async def remind_of_days(tx: Transaction, matter_id: str) -> bool:
 
 
 async def move_days(tx: Transaction, moves: Mapping[date, date]) -> None:
-    """Move lines off the days that have become days off. Closed ones move too, because they can be opened again."""
+    """Reschedule watched lines whose due dates have become non-working days. ``moves`` maps old dates to new ones.
+
+    Closed lines are moved too, because they can be reopened.
+    """
     for id in await matters_watching(tx, list(moves)):
         matter, days = await lock_matter(tx, id), await days_of(tx, id)
         moved = [replace(day, due_on=moves[day.due_on]) for day in days if day.due_on in moves]
@@ -97,7 +105,10 @@ async def move_days(tx: Transaction, moves: Mapping[date, date]) -> None:
 
 
 async def _tell(tx: Transaction, matter: Matter, days: Collection[WatchedDay]) -> None:
-    """One notice for each day. A member that has settled its part and left the dispute still owes its terms."""
+    """Notify units of the given watched lines, with one notification per due date.
+
+    A member that settled its part and left the dispute is still notified, because it remains bound by its terms.
+    """
     left = {
         p.holder: p.until for p in matter.participants if p.capacity is Capacity.PARTY and p.until
     }
@@ -115,7 +126,10 @@ async def _tell(tx: Transaction, matter: Matter, days: Collection[WatchedDay]) -
 async def quoting_settlement(
     tx: Transaction, content: Content[S], earlier: Matter, units: Collection[str]
 ) -> Content[S]:
-    """The claim of a new dispute with what was settled before, so that its mediator reads it. All ``units`` must know it."""
+    """Return a new dispute's claim with the settlements and broken terms of an earlier dispute added, for the mediator.
+
+    Only settlements that all of ``units`` can read are included.
+    """
     settled = settlements_known_to(earlier, units)
     more = {
         "settlements": [await text_of(tx, earlier.id, entry.payload.offer) for entry in settled],
@@ -127,18 +141,24 @@ async def quoting_settlement(
 async def quoting_broken_terms(
     tx: Transaction, content: Content[S], actor: Actor, respondent: str
 ) -> Content[S]:
-    """A report with the broken terms of the disputes whose address is in it. The organ learns nothing else of them."""
+    """Return a report's content with the broken settlement terms of the disputes whose ids it mentions.
+
+    The association learns nothing else about those disputes.
+    """
     broken = list[str]()
     if actor.member_id is not None:
         for id in list(dict.fromkeys(_DISPUTE_ID.findall(str(content.as_sent()))))[:10]:
-            with suppress(NotFound):  # then it is only a word in the text
+            with suppress(NotFound):  # an id that the caller cannot see is treated as plain text
                 dispute = await get_matter(tx, id, actor)
                 broken += await _broken_terms(tx, dispute, (actor.member_id, respondent))
     return replace(content, more={"broken_terms": broken}) if broken else content
 
 
 async def _broken_terms(tx: Transaction, dispute: Matter, units: Collection[str]) -> list[str]:
-    """What was agreed, is over and is not done. A day that one side has named alone is no evidence."""
+    """Return the agreed settlement terms of a dispute that are overdue and not done.
+
+    A date that only one side has named does not count as evidence.
+    """
     agreed = {entry.number for entry in settlements_known_to(dispute, units)}
     return [
         day.words
