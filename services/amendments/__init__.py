@@ -1,1 +1,1 @@
-"""The amendments service: the text of the convention, and the ballots in which members change it."""
+"""The amendments service, which manages the text of the convention and the ballots in which members amend it."""

@@ -9,7 +9,11 @@ from shared.http.context import RequestContext
 
 
 class AmendmentsContext(RequestContext):
-    """Shows proposals. One becomes public when its ballot is counted. Before that, only members, the organ and the authority see it."""
+    """The request context of the amendments routes, with this service's settings.
+
+    A proposal becomes public when its ballot is counted. Until then, only members, the association's office and the
+    supervising authority can see it.
+    """
 
     settings: AmendmentsSettings
 

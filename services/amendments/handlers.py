@@ -16,21 +16,21 @@ from shared.messaging.handler import EventHandler, EventHandlers, each
 
 
 async def when_register_changed(tx: Transaction, changes: Sequence[RegisterChange]) -> None:
-    """Update the roster, and call the ballots of proposals that now have enough supporters (Art. 27).
+    """Update the local copy of the member register, and call a ballot on proposals that have enough supporters.
 
-    The number of supporters that a proposal needs falls when members leave.
+    The number of supporters that a proposal needs (Art. 27) falls when members leave.
     """
     await enter_changes(tx, changes)
     await call_supported(tx)
 
 
 async def when_roll_certified(tx: Transaction, event: RollCertified) -> None:
-    """Store the certified roll of a ballot, and open the ballot if the roster agrees with the roll (Art. 27)."""
+    """Store a ballot's certified voter roll, and open the ballot if the roll matches the local roster (Art. 27)."""
     await take_roll(tx, event.proposal_id, Roll(event.register_version, event.count, event.digest))
 
 
 async def when_text_applied(tx: Transaction, _: TextApplied) -> None:
-    """Keep the text by which a member was judged (Art. 22, 27)."""
+    """Prevent imports from replacing the convention text once a member has been judged under it (Art. 22, 27)."""
     await note_result(tx)
 
 

@@ -9,7 +9,7 @@ from shared.settings import ServiceSettings
 
 
 class AmendmentsSettings(ServiceSettings):
-    """Environment variables with the prefix ``AMENDMENTS_``."""
+    """Settings of the amendments service, read from environment variables with the prefix ``AMENDMENTS_``."""
 
     model_config = SettingsConfigDict(env_prefix="AMENDMENTS_", frozen=True)
 
@@ -17,6 +17,6 @@ class AmendmentsSettings(ServiceSettings):
         str,
         Field(
             pattern="^[a-z]{2}$",
-            description="The organ's country (two-letter code of ISO 3166-1), for the Akoma Ntoso export.",
+            description="Country of the association (two-letter ISO 3166-1 code), used in the Akoma Ntoso XML export.",
         ),
     ] = "cn"

@@ -1,6 +1,6 @@
-"""Queries on versions, translations and interpretations, and the lock for all changes of the convention.
+"""SQL queries for versions, translations and interpretations, and the lock that serializes convention changes.
 
-Until a text is imported, the bundled ``summary.json`` is shown.
+Until a text is imported, the bundled ``summary.json`` is served instead.
 """
 
 import json
@@ -53,16 +53,16 @@ ALL_VERSIONS = paginated(
 
 @dataclass(frozen=True, slots=True)
 class LockedConvention:
-    """The ids under which the events of the convention and of its rulebook are published."""
+    """The result of locking the convention: the aggregate ids for publishing convention and rulebook events."""
 
     id: str
     rulebook_id: str
 
 
 async def lock_convention(tx: Transaction) -> LockedConvention:
-    """Lock the convention until the end of the transaction.
+    """Lock the convention until the end of the transaction, and return its aggregate ids.
 
-    The clock is read after the lock, so that later changes have later instants.
+    The clock is read after the lock is acquired, so that later changes get later timestamps.
     """
     await tx.run(
         """
@@ -71,7 +71,7 @@ async def lock_convention(tx: Transaction) -> LockedConvention:
         id=new_id("cnv"),
         rulebook_id=new_id("rbk"),
     )
-    # During an upgrade, processes of earlier releases keep their responses until `revision` changes.
+    # During an upgrade, processes of earlier releases cache their responses until `revision` changes.
     locked = await tx.one("""
         UPDATE convention SET revision = revision + 1 RETURNING id, rulebook_id
         """)
@@ -83,20 +83,23 @@ _ALL = select(versions).order_by(versions.c.number)
 
 
 async def all_versions(db: Reader) -> list[Version]:
-    """All versions, oldest first."""
+    """Return all versions of the convention with their texts, oldest first."""
     return [from_row(Version, row) for row in await db.rows(_ALL)]
 
 
 @dataclass(frozen=True, slots=True)
 class FoundText:
-    """A version of the convention, and the heads of all versions, oldest first. ``today`` is the day in the organ's zone."""
+    """The result of looking up the convention text: the requested version, and the metadata of all versions.
+
+    ``all`` is sorted oldest first. ``today`` is the current date in the association's time zone.
+    """
 
     version: Version
     all: Sequence[VersionHead] = ()
     today: date = date.min
 
     def is_in_force(self) -> bool:
-        """Whether ``version`` is in force today."""
+        """Check whether ``version`` is the version in force today."""
         in_force = [v.number for v in self.all if v.in_force_on and v.in_force_on <= self.today]
         return self.version.number == max(in_force, default=None)
 
@@ -115,7 +118,10 @@ _FOUND = select(
 
 
 async def find_text(db: Reader, on: date | None, number: int | None) -> FoundText | None:
-    """The text of version ``number``, or else of the day ``on`` (None: today, or version 1 before any is in force)."""
+    """Return version ``number`` of the convention, or else the version in force on ``on``. Return None if not found.
+
+    If both arguments are None, return the version in force today, or version 1 if none is in force yet.
+    """
     rows = await db.rows(_FOUND, on=on, number=number)
     shown = next((from_row(Version, row) for row in rows if row.text is not None), None)
     if shown is None:
@@ -127,7 +133,7 @@ _ONE = select(versions).where(versions.c.number == bindparam("number"))
 
 
 async def get_version(db: Reader, number: int) -> Version:
-    """One version. Raises VersionUnknown."""
+    """Return the convention version with the given number, or raise ``VersionUnknown``."""
     row = await db.row(_ONE, number=number)
     if row is None:
         raise VersionUnknown
@@ -135,7 +141,7 @@ async def get_version(db: Reader, number: int) -> Version:
 
 
 async def get_version_in_force(db: Reader, on: date | None = None) -> Version:
-    """The version in force on a day, by default today. Raises NotYetInForce."""
+    """Return the convention version in force on a date (today by default), or raise ``NotYetInForce``."""
     row = await db.row(_IN_FORCE, on=on)
     if row is None:
         raise NotYetInForce
@@ -143,7 +149,7 @@ async def get_version_in_force(db: Reader, on: date | None = None) -> Version:
 
 
 async def get_latest_version(db: Reader) -> Version:
-    """The last published version, even if it is not in force yet. Raises ConventionNotImported."""
+    """Return the latest published version, even if it is not in force yet. Raises ``ConventionNotImported``."""
     row = await db.row(_LATEST)
     if row is None:
         raise ConventionNotImported
@@ -151,13 +157,16 @@ async def get_latest_version(db: Reader) -> Version:
 
 
 async def get_base(db: Reader) -> Base:
-    """The latest version and the newest rulebook, on which a proposal must be based. Raises ConventionNotImported."""
+    """Return the latest convention version and rulebook, on which proposals must be based.
+
+    Raises ``ConventionNotImported``.
+    """
     latest = await get_latest_version(db)
     return Base(latest.number, latest.text, await newest_rulebook(db))
 
 
 async def rulebooks_after(db: Reader, version: int) -> list[tuple[Rulebook, datetime]]:
-    """The later versions of the rulebook, each with the moment from which it applies, the newest first."""
+    """Return the rulebook versions after ``version``, newest first, each with the time at which it takes effect."""
     rows = await db.rows(
         "SELECT version, in_force_at FROM rulebooks WHERE version > :version ORDER BY version DESC",
         version=version,
@@ -166,7 +175,7 @@ async def rulebooks_after(db: Reader, version: int) -> list[tuple[Rulebook, date
 
 
 async def get_rulebook(db: Reader, version: int) -> Rulebook:
-    """One version of the rulebook. Raises VersionUnknown."""
+    """Return the given version of the rulebook, or raise ``VersionUnknown``."""
     rulebook = await find_rulebook(db, version)
     if rulebook is None:
         raise VersionUnknown
@@ -174,22 +183,21 @@ async def get_rulebook(db: Reader, version: int) -> Rulebook:
 
 
 async def save_version(tx: Transaction, *changed: Version) -> None:
-    """Insert or update versions. Lock the convention first."""
+    """Insert or update convention versions. The caller must hold the convention lock."""
     await tx.save(versions, *(to_row(versions, version) for version in changed))
 
 
 async def last_translation(tx: Transaction) -> int:
-    """The number of the last change of a translation, or 0. Lock the convention first."""
+    """Return the highest number of any translation change, or 0. The caller must hold the convention lock."""
     return await tx.value("SELECT max(number) FROM translations") or 0
 
 
 async def save_translation(tx: Transaction, translation: Translation) -> None:
-    """Store a change of a translation."""
     await tx.save(translations, to_row(translations, translation))
 
 
 async def was_announced(tx: Transaction, occasion: str) -> bool:
-    """True if there was an event about ``occasion``."""
+    """Check whether an event has already been published with ``occasion`` as its aggregate id."""
     return bool(
         await tx.value(
             "SELECT true FROM announcement_counts WHERE aggregate_id = :occasion", occasion=occasion
@@ -198,9 +206,13 @@ async def was_announced(tx: Transaction, occasion: str) -> bool:
 
 
 async def undescribed(tx: Transaction) -> list[int]:
-    """The versions that one of the first releases has published, before an upgrade or after the way back."""
+    """Return the numbers of the published versions that have no up-to-date ``ConventionDescribed`` event.
+
+    The first releases do not emit this event, so such versions were published before an upgrade or after a rollback.
+    """
     types = {"described": ConventionDescribed.type, "promulgated": ConventionPromulgated.type}
-    # Both events are retained. A description stands directly before the last promulgation of its version, or after it.
+    # Both event types are retained. An up-to-date description comes directly before the last promulgation event of its
+    # version, or after it.
     rows = await tx.rows(
         """
         WITH said AS (
@@ -219,14 +231,17 @@ async def undescribed(tx: Transaction) -> list[int]:
 
 
 async def set_reminder(tx: Transaction, number: int, at: datetime | None) -> None:
-    """Store when members hear that a version has come into force. Lock the convention first."""
+    """Set the time at which members are notified that a version has come into force, or clear it with None.
+
+    The caller must hold the convention lock.
+    """
     await tx.run(
         "UPDATE versions SET remind_at = :at WHERE number = :version", version=number, at=at
     )
 
 
 async def to_remind(tx: Transaction) -> list[tuple[int, date]]:
-    """The ``number`` and ``in_force_on`` of the versions whose reminder is due."""
+    """Return ``(number, in_force_on)`` for each version whose entry-into-force reminder is due."""
     return [
         (row.number, row.in_force_on)
         for row in await tx.rows(
@@ -236,7 +251,7 @@ async def to_remind(tx: Transaction) -> list[tuple[int, date]]:
 
 
 async def next_reminder(tx: Transaction) -> datetime | None:
-    """The instant at which the next reminder is due, or None."""
+    """Return the time of the next reminder that a version has come into force, or None if none is scheduled."""
     instant: datetime | None = await tx.value(
         "SELECT min(remind_at) FROM versions WHERE remind_at > :now"
     )
@@ -245,7 +260,7 @@ async def next_reminder(tx: Transaction) -> datetime | None:
 
 @cache
 def bundled_summary() -> Version:
-    """The summary as version 0, which has no dates and is never in force."""
+    """Load the bundled summary of the reference convention as version 0, which has no dates and is never in force."""
     summary = files(__package__).joinpath("summary.json").read_bytes()
     text = ValueJson(ConventionText).value_of(json.loads(summary))
     return Version(number=0, text=text, rulebook_version=REFERENCE_RULEBOOK.version, source=BUNDLED)
@@ -264,20 +279,25 @@ _STALE_SINCE = (
                     func.starts_with(_changed, interpretations.c.provision_id + "_"),
                 )
             )
-        ).correlate(versions, interpretations),  # by default only with the query directly around it
+        ).correlate(
+            versions, interpretations
+        ),  # by default, only the enclosing query is correlated
     )
     .correlate(interpretations)
     .scalar_subquery()
     .label("stale_since")
 )
-"""SQL: the first later version that changed the provision or one of its items."""
+"""SQL subquery for the first version after an interpretation that changed its provision or one of the items."""
 
 _INTERPRETATIONS = select(interpretations, _STALE_SINCE)
 
 
 @cache
 def listed(*, of_provision: bool) -> Select[Any]:
-    """A query for all interpretations, or for those of the parameter ``provision``. Newest first."""
+    """Build the paginated query for interpretations, newest first.
+
+    With ``of_provision``, the query filters by the bind parameter ``provision``.
+    """
     statement = paginated(_INTERPRETATIONS, interpretations.c.number, descending=True)
     if of_provision:
         statement = statement.where(interpretations.c.provision_id == bindparam("provision"))
@@ -288,7 +308,7 @@ _INTERPRETATION = _INTERPRETATIONS.where(interpretations.c.id == bindparam("id")
 
 
 async def read_interpretation(db: Reader, interpretation_id: str) -> Row[Any]:
-    """The row of one interpretation, with ``stale_since``. Raises NotFound."""
+    """Return an interpretation's database row, including ``stale_since``, or raise ``NotFound``."""
     row = await db.row(_INTERPRETATION, id=interpretation_id)
     if row is None:
         raise NotFound
@@ -296,7 +316,7 @@ async def read_interpretation(db: Reader, interpretation_id: str) -> Row[Any]:
 
 
 async def get_interpretation(db: Reader, interpretation_id: str) -> Interpretation:
-    """One interpretation. Raises NotFound."""
+    """Return the interpretation with the given id, or raise ``NotFound``."""
     return from_row(Interpretation, await read_interpretation(db, interpretation_id))
 
 
@@ -313,18 +333,17 @@ _HOLDING = _INTERPRETATIONS.where(
 
 
 async def holding_interpretations(db: Reader) -> Sequence[Row[Any]]:
-    """The rows of all interpretations that are valid now or will be.
+    """Return the rows of all interpretations that are in effect now or will take effect later.
 
-    A superseded interpretation is valid until the new one takes effect.
+    A superseded interpretation remains in effect until its successor takes effect.
     """
     return await db.rows(_HOLDING)
 
 
 async def last_number(tx: Transaction) -> int:
-    """The number of the last interpretation, or 0. Lock the convention first."""
+    """Return the highest interpretation number, or 0. The caller must hold the convention lock."""
     return await tx.value("SELECT max(number) FROM interpretations") or 0
 
 
 async def save_interpretation(tx: Transaction, interpretation: Interpretation) -> None:
-    """Insert or update an interpretation."""
     await tx.save(interpretations, to_row(interpretations, interpretation))

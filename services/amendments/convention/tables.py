@@ -1,4 +1,4 @@
-"""The tables of versions, translations and interpretations. The other subjects add their tables to its ``metadata``."""
+"""Tables for versions, translations and interpretations. The service's other packages share this ``metadata``."""
 
 from sqlalchemy import (
     ARRAY,

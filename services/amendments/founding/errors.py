@@ -1,4 +1,4 @@
-"""API errors about the founding."""
+"""API errors about the founding of the convention."""
 
 from collections.abc import Mapping
 from typing import ClassVar
@@ -8,49 +8,51 @@ from shared.kernel.text import Text
 
 
 class UnitNotAcceptable(Invalid):
-    """The register of members does not accept some data of the initiating units.
+    """The member register cannot accept some details of the initiating organizations.
 
-    ``errors`` lists the wrong fields.
+    ``errors`` lists the invalid fields.
     """
 
     zh = "成员登记册不接受发起单位的部分信息，详见 errors。"
-    title = Text("发起单位信息有误", "The data of an initiating unit is wrong")
+    title = Text("发起单位信息有误", "An initiating organization has invalid details")
 
 
 class UnitsNotDistinct(Invalid):
-    """Name each initiating unit only once.
+    """List each initiating organization only once.
 
-    ``errors`` lists the repeated identifiers.
+    ``errors`` lists the duplicate identifiers.
     """
 
     zh = "每个发起单位只能写一次，重复之处见 errors。"
-    title = Text("发起单位重复", "An initiating unit is named twice")
+    title = Text("发起单位重复", "An initiating organization is listed twice")
 
 
 class SignedAlready(Conflict):
-    """You have already signed for every initiating unit that you represent (Art. 26)."""
+    """You have already signed for every initiating organization that you represent (Art. 26)."""
 
     zh = "您已为所代表的全部发起单位签字（第二十六条）。"
     title = Text("您已经签字", "You have already signed")
 
 
 class FoundingBegun(Conflict):
-    """The initiating units cannot be changed after all of them have signed (Art. 26)."""
+    """The initiating organizations cannot be changed after all of them have signed (Art. 26)."""
 
     zh = "全部发起单位均已签署，不能再更改发起单位（第二十六条）。"
     title = Text(
         "全部发起单位均已签署，不得更改发起单位",
-        "The initiating units cannot be changed after all of them have signed",
+        "The initiating organizations cannot be changed after all of them have signed",
     )
 
 
 class AlreadyValid(Conflict):
-    """Only a convention that was imported with ``awaits_founding``, and is not published yet, has a founding (Art. 26)."""
+    """The founding procedure applies only to a convention that was imported with ``awaits_founding`` and is not
+    published yet (Art. 26).
+    """
 
     zh = "只有导入时尚待发起单位签署且尚未公布的公约，才有发起程序（第二十六条）。"
     title = Text(
         "公约已经生效，无需发起单位",
-        "The convention is already valid and needs no initiating units",
+        "The convention is already valid and needs no initiating organizations",
     )
 
 
@@ -62,42 +64,48 @@ class TextChanged(Conflict):
 
 
 class SectorGone(Conflict):
-    """The new text lacks a sector of your unit. You can sign when the secretary has corrected the list."""
+    """One of your organization's sectors is missing from the new text. You can sign once the secretary has corrected
+    the list.
+    """
 
     zh = "新文本中已没有贵单位的分支行业。秘书更正名单后即可签署。"
     title = Text("名单须先更正", "The list must be corrected first")
 
 
 class ListNotAcceptable(Invalid):
-    """The list has mistakes, so nothing was changed.
+    """The list contains errors, so nothing was changed.
 
-    ``errors`` has each of them, with its ``line`` and ``column`` where it has one.
+    ``errors`` lists each error, with its ``line`` and ``column`` where applicable.
     """
 
     zh = "名单有误，未作任何更改。"
-    title = Text("发起单位名单有误", "The list of initiating units has mistakes")
+    title = Text("发起单位名单有误", "The list of initiating organizations contains errors")
     reasons: ClassVar[Mapping[str, Text]] = {
         "no_sign_in_by_mail": Text(
             "本系统不以邮箱登录，名单中的人将无法签署。请逐一填写各单位及其账号。",
-            "People do not sign in by e-mail here, so nobody on a list could sign. Enter the units one by one, with their accounts.",
+            "This system does not use e-mail addresses for sign-in, so the people on the list could not sign. Enter the organizations one by one, with their accounts.",
         ),
         "no_units": Text(
             "没有找到单位。请连同列名一起复制各行。",
-            "No unit was found. Copy the rows together with the names of their columns.",
+            "No organizations were found. Copy the rows together with the column headers.",
         ),
-        "too_many_units": Text("发起单位最多200家。", "At most 200 units can found a convention."),
+        "too_many_units": Text(
+            "发起单位最多200家。", "At most 200 organizations can found a convention."
+        ),
         "above_the_columns": Text(
             "此单位在列名之上。请把列名移到最上面。",
-            "This unit stands above the column names. Move them to the top.",
+            "This organization is above the column headers. Move the headers to the top.",
         ),
         "missing_column": Text("缺少此列。", "This column is missing."),
-        "column_twice": Text("有两列表示此内容，请删除一列。", "Two columns say this. Remove one."),
+        "column_twice": Text(
+            "有两列表示此内容，请删除一列。", "This column appears twice. Remove one of them."
+        ),
         "quotation_mark": Text(
             "缺少或多出一个引号。", "A quotation mark is missing, or there is one too many."
         ),
-        "empty": Text("请填写。", "Fill this in."),
-        "wrong": Text("写法有误，请核对。", "This is not written correctly. Check it."),
+        "empty": Text("请填写。", "This field is required."),
+        "wrong": Text("写法有误，请核对。", "This value is not valid. Check it."),
         "unknown_sector": Text("公约没有此分支行业。", "The convention has no such sector."),
-        "no_unit": Text("这一行不是单位，请删除。", "This row is no unit. Remove it."),
-        "unit_twice": Text("该单位在名单中重复。", "The unit is twice in the list."),
+        "no_unit": Text("这一行不是单位，请删除。", "This row is not an organization. Remove it."),
+        "unit_twice": Text("该单位在名单中重复。", "This organization is listed twice."),
     }

@@ -24,19 +24,25 @@ from shared.kernel.credit_code import normalised
 
 
 class InitiatingUnitIn(Body):
-    """A unit that founds the convention: its data for the register of members, and the people who may sign for it."""
+    """An organization that founds the convention: its details for the member register, and the people who may sign for
+    it.
+    """
 
     legal_name_zh: Line
-    legal_name_en: Annotated[Line | None, Field(description="By default, the Chinese name.")] = None
+    legal_name_en: Annotated[Line | None, Field(description="Defaults to the Chinese name.")] = None
     identifier: Annotated[Copied, Field(description="The unified social credit code.")]
     sectors: Annotated[list[SectorKey], Field(min_length=1, max_length=50)]
-    legal_representative: Annotated[Line, Field(description="The person's name.")]
+    legal_representative: Annotated[
+        Line, Field(description="The name of the legal representative.")
+    ]
     legal_representative_subject: SubjectBody
     entrusted_subject: SubjectBody | None = None
     contact_email: Email
 
     def unit(self, issuer: Issuer) -> InitiatingUnit:
-        """The unit as a domain object. ``issuer``: the default issuer of the representatives' subjects."""
+        """Convert the input to an ``InitiatingUnit``. ``issuer`` is the default sign-in provider of its
+        representatives.
+        """
         entrusted = self.entrusted_subject
         return InitiatingUnit(
             normalised(self.identifier),
@@ -53,7 +59,9 @@ class InitiatingUnitIn(Body):
 
 
 class NameInitiatingUnits(Body):
-    """All units that found the convention: in `units`, in `table`, or some in each."""
+    """The complete list of organizations that found the convention, given in `units`, in `table`, or split between
+    both.
+    """
 
     model_config = sent(
         {
@@ -74,8 +82,11 @@ class NameInitiatingUnits(Body):
     table: Annotated[
         Annotated[LongProse, COPIED_LINES] | None,
         Field(
-            description="Rows with the column names of a member list, separated by tabs or commas. The legal representatives "
-            "sign in with `representative_email`, or else with `contact_email`. Only where people sign in by e-mail, and in trials."
+            description=(
+                "Tab- or comma-separated rows with the column headers of a member list. Legal representatives sign in with "
+                "`representative_email`, or else with `contact_email`. Available only if users sign in by e-mail address, "
+                "and in trial installations."
+            )
         ),
     ] = None
     units: Annotated[
@@ -91,12 +102,17 @@ class NameInitiatingUnits(Body):
         return self
 
     def initiating_units(self, issuer: Issuer) -> list[InitiatingUnit]:
-        """The units as domain objects, in order. ``issuer``: the default issuer of the representatives' subjects."""
+        """Convert ``units`` to domain objects, in order. ``issuer`` is the default sign-in provider of the
+        representatives.
+        """
         return [unit.unit(issuer) for unit in self.units]
 
 
 class SignConvention(AddedBody):
-    """What you have read, as in `GET /v1/convention`. If it has changed since, you do not sign."""
+    """The text digest and rulebook version that you have read, as returned by `GET /v1/convention`.
+
+    The signature is rejected if either has changed since.
+    """
 
     model_config = sent({"text_digest": "0" * 64, "rulebook_version": 2})
 
@@ -105,7 +121,9 @@ class SignConvention(AddedBody):
 
 
 class NamedUnitOut(View):
-    """A unit as it was named. If you name it so again, it counts as unchanged."""
+    """The details of an initiating unit as they were submitted. If they are resubmitted as is, the unit counts as
+    unchanged.
+    """
 
     legal_name_zh: str
     legal_name_en: str
@@ -118,7 +136,6 @@ class NamedUnitOut(View):
 
     @classmethod
     def of(cls, unit: InitiatingUnit) -> "NamedUnitOut":
-        """The view of ``unit``."""
         return cls.model_validate(
             {
                 **unit.particulars,
@@ -130,10 +147,10 @@ class NamedUnitOut(View):
 
 
 class InitiatingUnitOut(View):
-    """An initiating unit. `signed_at` is null if it has not signed yet.
+    """An organization that founds the convention. `signed_at` is null if it has not signed yet.
 
-    `has_lost_sector`: a new text lacks one of its sectors, so it must be named again. `emails`: where it is asked to sign; only
-    the secretary sees them, and the `particulars`.
+    `has_lost_sector` is true if one of its sectors is missing from a re-imported text, so it must be listed again.
+    `emails` are the addresses that receive the request to sign. Only the secretary sees `emails` and `particulars`.
     """
 
     legal_name_zh: str
@@ -145,10 +162,10 @@ class InitiatingUnitOut(View):
 
 
 class FoundingOut(View):
-    """The founding of the convention.
+    """The status of the convention's founding, with the initiating units and their signatures.
 
-    `publish_by` is the last day for the publication. `is_late` is true if the convention was published later, or is still
-    unpublished after this day.
+    `publish_by` is the publication deadline. `is_late` is true if the convention was published after the deadline, or
+    is still unpublished after it.
     """
 
     object: Literal["founding"] = "founding"
@@ -169,7 +186,7 @@ class FoundingOut(View):
 
     @classmethod
     def of(cls, founding: Founding, actor: Actor, today: date) -> "FoundingOut":
-        """The view that ``actor`` has on ``today``."""
+        """Build the response for ``actor``. Only a secretary sees the units' e-mail addresses and details."""
         return cls(
             version=founding.version,
             status=founding.status,

@@ -1,4 +1,4 @@
-"""Queries on the founding."""
+"""SQL queries for the founding of the convention."""
 
 from datetime import datetime
 
@@ -18,13 +18,13 @@ _FOUNDING = select(foundings)
 
 
 async def find_founding(db: Reader) -> Founding | None:
-    """The founding, or None if its units have not been named yet."""
+    """Return the convention's founding, or None if the initiating units have not been listed yet."""
     row = await db.row(_FOUNDING)
     return None if row is None else from_row(Founding, row)
 
 
 async def get_founding(db: Reader) -> Founding:
-    """The founding. Raises NotFound."""
+    """Return the convention's founding, or raise ``NotFound`` if the initiating units have not been listed yet."""
     founding = await find_founding(db)
     if founding is None:
         raise NotFound
@@ -35,7 +35,7 @@ _LOCKED = select(foundings).with_for_update()
 
 
 async def lock_founding(tx: Transaction) -> Founding:
-    """Lock the founding and return it. Raises NotFound."""
+    """Lock the convention's founding row and return the founding, or raise ``NotFound``."""
     row = await tx.row(_LOCKED)
     if row is None:
         raise NotFound
@@ -43,12 +43,11 @@ async def lock_founding(tx: Transaction) -> Founding:
 
 
 async def save_founding(tx: Transaction, founding: Founding) -> None:
-    """Insert or update the founding."""
     await tx.save(foundings, to_row(foundings, founding))
 
 
 async def next_publication(tx: Transaction) -> datetime | None:
-    """When the signed text is published by itself, or None."""
+    """Return the time at which the signed convention is published automatically, or None if none awaits publication."""
     day = await tx.value("SELECT publish_by FROM foundings WHERE status = 'valid'")
     return None if day is None else end_of(day, tx.zone)
 
@@ -57,7 +56,7 @@ _VALID = select(foundings).where(foundings.c.status == FoundingStatus.VALID)
 
 
 async def publication_due(db: Reader, actor: Actor) -> list[Due]:
-    """For the agenda: the publication of a convention that all units have signed."""
+    """Return the agenda item for the publication deadline of a fully signed convention, or an empty list."""
     row = await db.row(_VALID)
     if row is None:
         return []

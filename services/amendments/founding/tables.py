@@ -1,4 +1,4 @@
-"""The table of the founding."""
+"""The single-row table that stores the founding of the convention."""
 
 from sqlalchemy import Boolean, CheckConstraint, Column, Date, Integer, String, Table, text
 

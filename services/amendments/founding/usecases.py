@@ -1,4 +1,4 @@
-"""Founding the convention: naming the initiating units, their signatures, and the publication (Art. 26)."""
+"""Use cases for founding the convention: listing the initiating units, signing and publishing (Art. 26)."""
 
 import asyncio
 from collections.abc import Iterable, Sequence
@@ -30,9 +30,10 @@ FIRST = 1
 async def name_initiating_units(
     tx: Transaction, units: Sequence[InitiatingUnit], table: str | None, issuer: Issuer
 ) -> Founding:
-    """Name the units that found the convention, one by one or in a ``table``. They can be named again until all have signed.
+    """Set the list of units that found the convention, from ``units`` and from the spreadsheet rows in ``table``.
 
-    Raises ConventionNotImported, AlreadyValid, ListNotAcceptable, SectorUnknown and FoundingBegun.
+    The list can be replaced until all units have signed. Raises ConventionNotImported, AlreadyValid, ListNotAcceptable,
+    SectorUnknown and FoundingBegun.
     """
     locked = await convention.lock_convention(tx)
     try:
@@ -62,7 +63,10 @@ async def name_initiating_units(
 async def follow_text(
     tx: Transaction, founding: Founding, version: Version, rulebook: Rulebook
 ) -> None:
-    """Ask for new signatures if ``version`` has another text or other rules. Call it before ``version`` is saved."""
+    """Clear the founding's signatures and ask for new ones if a re-imported ``version`` changes the text or rules.
+
+    This must be called before ``version`` is saved.
+    """
     signed = await convention.get_version(tx, FIRST)
     if (signed.text.digest, signed.rulebook_version) != (version.text.digest, rulebook.version):
         founding.change_text(version.text.digest, rulebook, tx.now)
@@ -73,9 +77,10 @@ async def follow_text(
 async def sign_convention(
     tx: Transaction, subject: Subject, text_digest: str | None, rulebook_version: int | None
 ) -> Founding:
-    """Sign for the units that ``subject`` represents. The last signature makes the convention valid.
+    """Sign the convention for the initiating units that ``subject`` represents. The last signature makes it valid.
 
-    ``text_digest``, ``rulebook_version``: what ``subject`` has read, None if it does not say. Raises TextChanged.
+    ``text_digest`` and ``rulebook_version`` identify what the signatory has read. Raises ``TextChanged`` if either is
+    out of date. None skips the check.
     """
     locked = await convention.lock_convention(tx)
     founding = await store.lock_founding(tx)
@@ -94,7 +99,7 @@ async def sign_convention(
 
 
 async def publish_convention(tx: Transaction) -> Founding:
-    """Publish the signed text. It is in force from today on (Art. 31)."""
+    """Publish the signed convention, which takes effect today (Art. 31)."""
     await convention.lock_convention(tx)
     founding = await store.lock_founding(tx)
     founding.publish(tx.now, tx.today)
@@ -110,11 +115,14 @@ async def publish_convention(tx: Transaction) -> Founding:
 
 
 async def publish_when_due(tx: Transaction) -> int:
-    """Publish the signed text if no secretary has done so by the last day. Returns the number of texts, 0 or 1."""
+    """Publish the signed convention automatically if its publication deadline has passed.
+
+    Returns 1 if the convention was published, otherwise 0.
+    """
     if not await _is_due(tx):
         return 0
     await convention.lock_convention(tx)
-    if not await _is_due(tx):  # a secretary or another process was faster
+    if not await _is_due(tx):  # a secretary or another process has just published it
         return 0
     await publish_convention(tx)
     return 1

@@ -1,4 +1,4 @@
-"""``/v1/convention/imports`` and ``/translations``: the secretary imports and translates the text."""
+"""Routes with which the secretary imports the text of the convention and edits its translation."""
 
 from typing import Annotated
 
@@ -39,7 +39,7 @@ router = APIRouter(
     "/imports",
     dependencies=[Depends(SECRETARY)],
     status_code=201,
-    summary="Import the published text",
+    summary="Import the text of the convention",
 )
 @declares(
     ChangesNotApplicable,
@@ -53,18 +53,20 @@ async def import_text(
     body: ImportText,
     ctx: CurrentContext,
     response: Response,
-    dry_run: Annotated[bool, Query(description="Check the text, but import nothing.")] = False,
+    dry_run: Annotated[bool, Query(description="Validate the text without importing it.")] = False,
 ) -> ImportedOut:
-    """The text becomes version 1 of the convention. Each paragraph is on its own line, and one language follows the other.
+    """Imports a published text as version 1 of the convention.
 
-    The response has `marked`: your text with a mark before each line, which says what becomes of it. If somebody must decide or
-    correct a line, nothing is imported: the problem `published_text_unreadable` lists these lines, and has `marked`, too. Correct
-    the marks, and send this as `text`. The import can be repeated until a unit signs the text, or a proposal or
-    an interpretation refers to it. The check is always possible. Once there are members, another secretary or a registrar must
-    agree to an import that replaces a text or changes rules or sectors (house rule `organ.four_eyes`).
+    Put each paragraph on its own line, and one language after the other. The title determines which text is legally
+    binding: the Chinese one, or the English one if the title is only in English.
 
-    The title says which text is binding: the Chinese one, or the English one if the
-    title is only in English.
+    The response includes `marked`, which is your text with a mark before each line that shows how the line was read. If
+    any line needs a decision or a correction, nothing is imported. The error `published_text_unreadable` then lists
+    those lines and also includes `marked`. Correct the marks and resubmit the result as `text`.
+
+    The import can be repeated until all initiating units have signed the text, or a published case result, a proposal
+    or an interpretation refers to it. A dry run is always possible. Once there are members, another secretary or a
+    registrar must approve an import that replaces a text or changes rules or sectors (house rule `organ.four_eyes`).
     """
     imported = await usecases.import_text(ctx.tx, body.source(), dry_run=dry_run)
     response.headers["Location"] = f"{ctx.url}/v1/convention?version={imported.version.number}"
@@ -72,10 +74,12 @@ async def import_text(
 
 
 @router.get(
-    "/translations", dependencies=[Depends(PUBLIC_ACCESS)], summary="Changes of the translation"
+    "/translations",
+    dependencies=[Depends(PUBLIC_ACCESS)],
+    summary="List changes to the English translation",
 )
 async def list_translations(ctx: CurrentContext, pager: CurrentPager) -> Page[TranslationOut]:
-    """All changes of the English text with their reasons, oldest first."""
+    """Lists all changes to the English translation of the convention, with their reasons, oldest first."""
     return await pager.page(ctx.db, ALL_TRANSLATIONS, TranslationOut.from_row)
 
 
@@ -87,10 +91,11 @@ async def list_translations(ctx: CurrentContext, pager: CurrentPager) -> Page[Tr
 )
 @declares(ConventionNotImported, ProvisionUnknown, TranslationNotPossible)
 async def translate(body: Translate, ctx: CurrentContext) -> TranslationOut:
-    """This needs no ballot, because the English text is not legally binding.
+    """Replaces the English translation of a provision. No ballot is needed, because the translation is not legally
+    binding.
 
-    All versions in which the provision has the same Chinese text get the new translation. To confirm that an older
-    translation still fits, send the same words.
+    The new translation applies to all versions in which the provision has the same Chinese text. To confirm that an
+    outdated translation is still correct, submit it unchanged.
     """
     return TranslationOut.from_row(
         await usecases.translate(

@@ -1,4 +1,4 @@
-"""The request body and the response of the import of the convention's text."""
+"""Request and response models for importing the text of the convention."""
 
 import hashlib
 import re
@@ -23,10 +23,10 @@ HeadingPattern = Annotated[str, StringConstraints(pattern=PATTERN), CLEANED]
 
 
 class HeadingsIn(Body):
-    """The headings of provisions in one language, such as `第{一}条`.
+    """The heading pattern of each kind of provision in one language, such as `第{一}条`.
 
-    The placeholder marks the place of the number: `{一}` for Chinese, `{1}` for Arabic, `{I}` or `{i}` for Roman numerals, `{a}`
-    for letters, `{One}` for English words. A section is a part of a chapter.
+    The placeholder marks the position and style of the number: `{一}` for Chinese numerals, `{1}` for Arabic numerals,
+    `{I}` or `{i}` for Roman numerals, `{a}` for letters, `{One}` for English words. A section is part of a chapter.
     """
 
     chapter: HeadingPattern
@@ -36,46 +36,48 @@ class HeadingsIn(Body):
     section: HeadingPattern | None = None
 
     def patterns(self) -> dict[ProvisionKind, str]:
-        """The patterns by kind."""
+        """Return the given heading patterns, keyed by kind of provision."""
         patterns = {kind: getattr(self, kind.value) for kind in ProvisionKind}
         return {kind: pattern for kind, pattern in patterns.items() if pattern}
 
 
 class BothHeadingsIn(Body):
-    """The headings in both languages. Usual forms are recognised without this."""
+    """The heading patterns for Chinese and English. Common patterns are recognized automatically and can be omitted."""
 
     zh: HeadingsIn | None = None
     en: HeadingsIn | None = None
 
     def headings(self) -> Headings:
-        """The patterns by language."""
+        """Return the given heading patterns, keyed by language."""
         given: dict[Language, HeadingsIn | None] = {"zh": self.zh, "en": self.en}
         return {language: headings.patterns() for language, headings in given.items() if headings}
 
 
 class RuleIn(RuleChangeIn):
-    """A numeric rule of the procedure, such as a ratio or a term, and the article that it is based on."""
+    """A procedural rule, such as a threshold or a time limit, and the article on which it is based."""
 
     article: Annotated[
         Line | None,
         Field(
-            description="The `number` of the article. Leave it out if the text does not state the rule."
+            description="The `number` of the article. Omit it if the text does not state the rule."
         ),
     ] = None
 
 
 class SectorIn(Body):
-    """A branch of the industry."""
+    """An industry sector to which members can belong."""
 
     key: Annotated[
         SectorKey | None,
-        Field(description="By default made from the names. Give it again if you rename a sector."),
+        Field(
+            description="Derived from the names by default. Pass the existing key when you rename a sector."
+        ),
     ] = None
     name_zh: Line
     name_en: Line
 
     def sector(self) -> Sector:
-        """The sector as a domain object. The same names give the same key."""
+        """Convert the input to a ``Sector``. A missing key is derived deterministically from the names."""
         made = self.name_en.lower().replace(" ", "_")
         if not re.fullmatch("[a-z][a-z0-9_]{0,39}", made):
             made = f"sector_{hashlib.sha256(self.name_zh.encode()).hexdigest()[:8]}"
@@ -83,7 +85,7 @@ class SectorIn(Body):
 
 
 class ImportText(Body):
-    """The published text of a convention, and the headings, rules and sectors that it needs."""
+    """A request to import the published text of a convention, with its heading patterns, rules and sectors."""
 
     model_config = sent(
         {
@@ -107,22 +109,31 @@ class ImportText(Body):
     states_rules: Annotated[
         Flag,
         Field(
-            description="True if the text states the rules for which you name an `article`, and no others. Each of them then"
-            " changes only by a ballot, together with its article. Otherwise a house rule stays one."
+            description=(
+                "True if the text states exactly the rules for which you give an `article`. Each of these can then be changed"
+                " only by a ballot, together with its article. If false, house rules remain house rules."
+            )
         ),
     ] = False
     sectors: Annotated[list[SectorIn], Field(default_factory=list, max_length=50)]
-    valid_on: Annotated[Day | None, Field(description="By default `in_force_on`.")] = None
-    in_force_on: Annotated[Day | None, Field(description="By default today.")] = None
+    valid_on: Annotated[
+        Day | None,
+        Field(
+            description="The date on which the text became valid. Defaults to `in_force_on`, or to today."
+        ),
+    ] = None
+    in_force_on: Annotated[
+        Day | None, Field(description="The effective date. Defaults to `valid_on`, or to today.")
+    ] = None
     awaits_founding: Annotated[
         Flag,
         Field(
-            description="True if the initiating units still have to sign the text (Art. 26). Leave out both dates then."
+            description="True if the initiating units still have to sign the text (Art. 26). In that case, omit both dates."
         ),
     ] = False
 
     def source(self) -> TextImport:
-        """The content of the import."""
+        """Convert the request body to the input of the import use case."""
         return TextImport(
             self.text,
             self.title.wording(),
@@ -138,7 +149,10 @@ class ImportText(Body):
 
 
 class SkippedLinesOut(View):
-    """A range of lines in `text` that do not belong to the convention, and how it begins. Lines are counted from 1."""
+    """A range of submitted lines that were excluded from the import, with the start of its first line as `text`.
+
+    Line numbers start at 1.
+    """
 
     first_line: int
     last_line: int
@@ -147,28 +161,31 @@ class SkippedLinesOut(View):
 
 
 class ParagraphOut(View):
-    """A line in `text` without a heading, which is a further paragraph of a provision."""
+    """A submitted line without a heading, which was read as an additional paragraph of a provision."""
 
     line: int
     provision_id: str
 
 
 class RecognisedHeadingOut(View):
-    """The form of the headings of one kind of provision."""
+    """The heading pattern that was detected for one kind of provision."""
 
     kind: ProvisionKind
     form: str
 
 
 class RuleWithoutArticleOut(View):
-    """A rule that no article of the text states. `article`: the one that was named, or that of the reference convention."""
+    """A rule that no article of the imported text states.
+
+    `article` is the article that the request specified, or else the one that the reference convention cites.
+    """
 
     key: str
     article: str
 
 
 class ReadArticleOut(View):
-    """An article as it was read, with the beginning of its binding text."""
+    """An article found in the imported text, with the beginning of its legally binding wording."""
 
     number: str
     label: str
@@ -176,7 +193,7 @@ class ReadArticleOut(View):
 
 
 class ImportedOut(View):
-    """The result of an import."""
+    """The result of importing the text of the convention, or of a dry run."""
 
     object: Literal["convention_import"] = "convention_import"
     dry_run: bool
@@ -184,36 +201,40 @@ class ImportedOut(View):
     digest: str
     can_be_imported: Annotated[
         bool,
-        Field(description="False if a convention is in use, so that only a ballot can change it."),
+        Field(
+            description="False if the current text is in use, so that it can be changed only through a proposal."
+        ),
     ]
     marked: Annotated[
         str,
         Field(
-            description="Your `text`, line by line, with the marks that say what becomes of each line. It can be sent as `text`."
+            description="Your `text` with a mark before each line that shows how the line was read. It can be resubmitted as `text`."
         ),
     ]
     rules_without_article: Annotated[
         list[RuleWithoutArticleOut],
         Field(
-            description="Name the article on which they are based in `rule_changes`, or add it to the text."
+            description="Rules that cite no article of the text. Specify their articles in `rule_changes`, or add the articles to the text."
         ),
     ]
     headings: Annotated[
-        list[RecognisedHeadingOut], Field(description="Of the binding text, as it was read.")
+        list[RecognisedHeadingOut],
+        Field(description="The heading patterns detected in the legally binding text."),
     ]
     chapters: int
     sections: int
     articles: int
-    items: Annotated[int, Field(description="Without the items of items.")]
+    items: Annotated[int, Field(description="The number of items, not counting nested items.")]
     annexes: int
     outline: list[ReadArticleOut]
-    not_translated: Annotated[list[str], Field(description="Provisions without an English text.")]
+    not_translated: Annotated[
+        list[str], Field(description="The ids of the provisions that have no English text.")
+    ]
     paragraphs: list[ParagraphOut]
     left_out: list[SkippedLinesOut]
 
     @classmethod
     def of(cls, imported: Imported, url: str, *, dry_run: bool) -> "ImportedOut":
-        """The view of an import."""
         version, published = imported.version, imported.published
         text = version.text
         counts = {kind: len(list(text.of_kind(kind))) for kind in ProvisionKind}

@@ -1,4 +1,6 @@
-"""The changes in a proposal: to provisions of the text and to entries of the rulebook (Art. 27)."""
+"""The changes that an amendment proposal makes to provisions and rulebook entries, and how they are applied
+(Art. 27).
+"""
 
 import hashlib
 from collections import defaultdict
@@ -28,14 +30,17 @@ HOLDERS: Mapping[ProvisionKind, Collection[ProvisionKind]] = {
     ProvisionKind.ARTICLE: (ProvisionKind.CHAPTER, ProvisionKind.SECTION),
     ProvisionKind.ITEM: (ProvisionKind.ARTICLE, ProvisionKind.ANNEX, ProvisionKind.ITEM),
 }
-"""For each kind of provision, the kinds that can hold it."""
+"""The kinds of parent that each kind of provision may have."""
 
 BY_BALLOT: frozenset[GivenBy] = frozenset({"text", "members"})
 
 
 @dataclass(frozen=True, slots=True)
 class ReplaceProvision:
-    """Replaces the text of a provision. Without an English text, the present one stays, marked as older."""
+    """A change that replaces the text of a provision.
+
+    If no English text is given, the existing translation is retained and marked as outdated.
+    """
 
     id: str
     texts: Wording
@@ -44,9 +49,10 @@ class ReplaceProvision:
 
 @dataclass(frozen=True, slots=True)
 class InsertProvision:
-    """Inserts a provision. Its id defines its place: ``art_9-1`` follows Art. 9, and ``anx_3`` is an annex.
+    """A change that inserts a new provision.
 
-    ``parent``: the chapter of a new article. By default, it is the chapter of the preceding article.
+    The id determines the position: ``art_9-1`` follows Art. 9, and ``anx_3`` is an annex. ``parent`` is the chapter of
+    a new article, and defaults to the chapter of the preceding article.
     """
 
     id: str
@@ -57,7 +63,7 @@ class InsertProvision:
 
 @dataclass(frozen=True, slots=True)
 class RepealProvision:
-    """Repeals a provision and everything under it. Their numbers are never used again."""
+    """A change that repeals a provision and all its descendants. Their numbers are never reused."""
 
     id: str
     kind: Literal["repeal"] = "repeal"
@@ -68,9 +74,9 @@ Change = ReplaceProvision | InsertProvision | RepealProvision
 
 @dataclass(frozen=True, slots=True)
 class Draft:
-    """The content of a proposal: its changes in order, a title and the reasons. It never changes after the submission.
+    """The content of an amendment proposal: its ordered changes, title and reasons. Immutable after submission.
 
-    ``in_force_on``: the first day on which it applies, if the members decide that, too.
+    ``in_force_on`` is the effective date, if the proposal puts that date to the vote as well.
     """
 
     changes: tuple[Change, ...]
@@ -86,7 +92,10 @@ class Draft:
 
     @property
     def digest(self) -> str:
-        """SHA-256 (hex) of the canonical JSON of the draft. A day that it does not have is left out, as in the first releases."""
+        """The SHA-256 hex digest of the draft's canonical JSON.
+
+        An unset ``in_force_on`` is omitted, so that digests match those computed by the first releases.
+        """
         content = asdict(self)
         if day := content.pop("in_force_on"):
             content["in_force_on"] = day.isoformat()
@@ -94,21 +103,23 @@ class Draft:
 
     @property
     def kind(self) -> Literal["amendment", "annex"]:
-        """``annex`` if the draft changes only annexes, to which Art. 29 applies. Otherwise ``amendment``."""
+        """The kind of proposal: ``annex`` if the draft changes only annexes (Art. 29), otherwise ``amendment``."""
         is_annex = not self.rule_changes and all(c.id.startswith("anx_") for c in self.changes)
         return "annex" if is_annex else "amendment"
 
 
 @dataclass(frozen=True, slots=True)
 class Base:
-    """The latest version of the convention, on which a proposal must be based: number, text and rulebook."""
+    """The latest version of the convention (number, text and rulebook), on which proposals must be based."""
 
     number: int
     text: ConventionText
     rulebook: Rulebook
 
     def touched_by(self, draft: Draft) -> frozenset[str]:
-        """The provision ids and rule keys that ``draft`` changes, including everything under repealed provisions."""
+        """Return the provision ids and rule keys that ``draft`` changes, including descendants of repealed
+        provisions.
+        """
         repealed = (c.id for c in draft.changes if isinstance(c, RepealProvision))
         return frozenset(
             [c.id for c in draft.changes]
@@ -117,9 +128,10 @@ class Base:
         )
 
     def numbered(self, draft: Draft, taken: Collection[str] = ()) -> Draft:
-        """``draft`` with the next free numbers for insertions whose numbers other amendments have taken since its submission.
+        """Return ``draft`` with its inserted provisions renumbered where their numbers are already in use.
 
-        What is inserted under such a provision moves with it. ``taken``: further ids that are not free.
+        Another amendment may have taken a number since the draft was submitted. The provision then gets the next free
+        number, and provisions inserted under it move with it. ``taken`` lists additional ids to treat as used.
         """
         used = {*self.text.by_id, *taken}
         moved: dict[str | None, str] = {}
@@ -139,9 +151,9 @@ class Base:
         return replace(draft, changes=tuple(changes))
 
     def with_changes(self, draft: Draft) -> tuple[ConventionText, Rulebook]:
-        """The text and the rulebook after the changes of ``draft``. Raises ChangesNotApplicable.
+        """Apply ``draft`` to this version and return the resulting text and rulebook.
 
-        The rulebook is the same object if no value changes.
+        The same rulebook object is returned if no value changes. Raises ``ChangesNotApplicable``.
         """
         if not draft.changes and not draft.rule_changes:
             raise ChangesNotApplicable(reason="nothing changed", pointers=["/changes"])
@@ -151,7 +163,10 @@ class Base:
 
 
 class _Outline:
-    """A mutable copy of a text, so that a change does not rebuild the whole text. ``children``: the ids under each provision."""
+    """A mutable tree of the convention's provisions, so that applying a change does not rebuild the whole text.
+
+    ``children`` maps each provision id to the ids of its children.
+    """
 
     def __init__(self, text: ConventionText) -> None:
         self.binding = text.binding
@@ -161,13 +176,13 @@ class _Outline:
             self.children[provision.parent].append(provision.id)
 
     def below(self, parent: str | None) -> Iterator[Provision]:
-        """Everything under ``parent``, in order. None stands for the whole text."""
+        """Yield all descendants of ``parent`` in document order, or all provisions if ``parent`` is None."""
         for child in self.children.get(parent, ()):
             yield self.by_id[child]
             yield from self.below(child)
 
     def holders(self, parent: str | None = None) -> Iterator[str]:
-        """The ids of the chapters and sections, in order."""
+        """Yield the ids of the chapters and sections, in document order."""
         for child in self.children.get(parent, ()):
             if self.by_id[child].kind in HOLDERS[ProvisionKind.ARTICLE]:
                 yield child
@@ -175,7 +190,7 @@ class _Outline:
 
 
 def apply(text: ConventionText, changes: Sequence[Change]) -> ConventionText:
-    """``text`` after ``changes``, which are applied in order. Raises ChangesNotApplicable."""
+    """Apply ``changes`` to the convention text in order and return the new text. Raises ``ChangesNotApplicable``."""
     outline, changed = _Outline(text), set[str]()
     for place, change in enumerate(changes):
         at = f"/changes/{place}"
@@ -193,7 +208,10 @@ def apply(text: ConventionText, changes: Sequence[Change]) -> ConventionText:
 
 
 def changed_provisions(before: ConventionText, after: ConventionText) -> list[str]:
-    """The ids of the provisions in ``after`` that are new or whose ``law`` differs from ``before``, in order."""
+    """Return the ids of the provisions in ``after`` that are new or differ from ``before``, in document order.
+
+    Only the binding text and the repeal status are compared, not translations.
+    """
     was = {p.id: p.law for p in before.provisions}
     return [p.id for p in after.provisions if was.get(p.id) != p.law]
 
@@ -230,9 +248,10 @@ def _insert(text: _Outline, change: InsertProvision, at: str) -> None:
 
 
 def _before(text: _Outline, place: Place, at: str) -> Provision | None:
-    """The provision with the preceding number, which can be repealed.
+    """Return the provision whose number precedes that of a new provision, or None if no predecessor is required.
 
-    Annexes need no predecessor: several can be proposed at the same time, and some of them can fail.
+    The predecessor may be repealed. Annexes need none, because several can be proposed at the same time and some of
+    those proposals may fail.
     """
     number = place.number.predecessor
     if number is None or place.kind is ProvisionKind.ANNEX:
@@ -268,7 +287,7 @@ def _parent(
 
 
 def _keeps_order(text: _Outline, number: Number, chapter: str) -> bool:
-    """Whether the articles are still in the order of their numbers if ``chapter`` gets an article with ``number``."""
+    """Check whether articles remain in numerical order if an article with ``number`` is added to ``chapter``."""
     is_before = True
     for holder in text.holders():
         if holder == chapter:
@@ -283,7 +302,7 @@ def _keeps_order(text: _Outline, number: Number, chapter: str) -> bool:
 
 
 def _index(text: _Outline, parent: str | None, place: Place) -> int:
-    """The index of a new provision among the children of ``parent``: after the last one with a lower number."""
+    """Return the index at which to insert a provision under ``parent``: after the last sibling with a lower number."""
     siblings = text.children[parent]
     for index in range(len(siblings), 0, -1):
         sibling = text.by_id[siblings[index - 1]]
@@ -295,12 +314,16 @@ def _index(text: _Outline, parent: str | None, place: Place) -> int:
 
 
 def _are_alike(one: Number, other: Number) -> bool:
-    """The id of a provision without a printed number, such as a preamble, says nothing of its place among the numbered ones."""
+    """Check whether two provision numbers can be ordered: both are printed numbers, or both are synthetic.
+
+    An unnumbered provision, such as a preamble, has a synthetic number in its id, which says nothing about its position
+    among the numbered provisions.
+    """
     return (one.whole >= WITHOUT_NUMBER) == (other.whole >= WITHOUT_NUMBER)
 
 
 def _order(kind: ProvisionKind, number: Number) -> tuple[bool, Number]:
-    """The sort key of a provision. Annexes come last."""
+    """Return the sort key of a provision. Annexes sort last."""
     return kind is ProvisionKind.ANNEX, number
 
 

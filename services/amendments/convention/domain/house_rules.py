@@ -1,4 +1,7 @@
-"""What the second officer and the members read of rules that the organ changes, and from when on these can apply."""
+"""Summaries and effective dates of the rule changes that the association's office makes without a ballot.
+
+The summaries are shown to the approving officer and to members.
+"""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -15,19 +18,22 @@ from shared.kernel.text import Text
 
 RULE_OF_TWO = "organ.four_eyes"
 NOTICE = timedelta(days=10)
-"""Members hear so long before that one officer will be enough."""
+"""The advance notice that members get before two-person approval is switched off."""
 
 MOST_REWORDED = 50
-"""Beyond so many differences it is another text, which the second officer reads whole."""
+"""Maximum number of changed provisions to list for the officer who approves an import.
+
+With more changes, the import counts as a different text, which the approver reads in full.
+"""
 
 
 def changed_keys(before: Rulebook, after: Rulebook) -> list[str]:
-    """The rules that have another value."""
+    """Return the keys of the rules whose values differ between two rulebooks."""
     return [key for key, new in after.entries.items() if new.value != before.entries[key].value]
 
 
 def changes_between(before: Rulebook, after: Rulebook) -> tuple[Change, ...]:
-    """These rules with their old and new values."""
+    """Return the rules that differ between two rulebooks, with their old and new values formatted for display."""
     return tuple(
         Change(key, _shown(before, key), _shown(after, key)) for key in changed_keys(before, after)
     )
@@ -36,7 +42,11 @@ def changes_between(before: Rulebook, after: Rulebook) -> tuple[Change, ...]:
 def changes_of_import(
     replaced: Version | None, version: Version, before: Rulebook, after: Rulebook
 ) -> list[Change]:
-    """What an import changes besides rules. The digest stands for the words."""
+    """Summarize what a text import changes apart from rules, for the officer who approves it.
+
+    The summary covers the article count, reworded provisions and sectors. The text as a whole is represented by its
+    digest.
+    """
     found = [
         Change("articles", _articles(replaced) if replaced else None, _articles(version)),
         Change("text_digest", replaced.text.digest if replaced else None, version.text.digest),
@@ -49,7 +59,11 @@ def changes_of_import(
 
 
 def _reworded(replaced: Version, version: Version) -> Iterator[Change]:
-    """The provisions whose binding words differ. Nobody finds one changed word by reading a whole text."""
+    """Yield the provisions whose binding text differs between two versions, with the old and new wording.
+
+    An approver would not spot a single changed word by reading the whole text. Nothing is yielded if more than
+    ``MAX_REWORDED`` provisions differ.
+    """
     old, new = ({p.id: p.law[0] for p in one.text.provisions} for one in (replaced, version))
     differing = [id for id in {**new, **old} if old.get(id) != new.get(id)]
     for id in differing if len(differing) <= MOST_REWORDED else ():
@@ -60,22 +74,23 @@ def _reworded(replaced: Version, version: Version) -> Iterator[Change]:
 
 
 def with_rule_of_two(rulebook: Rulebook) -> Rulebook:
-    """The same version, in which a second officer must still agree."""
+    """Return a copy of the rulebook, with the same version number, in which two-person approval is switched on."""
     kept = replace(rulebook.entries[RULE_OF_TWO], value=REFERENCE_RULEBOOK.ratio(RULE_OF_TWO))
     entries = {**rulebook.entries, RULE_OF_TWO: kept}
     return Rulebook(rulebook.version, tuple(entries.values()), rulebook.sectors)
 
 
 def ends_rule_of_two(before: Rulebook, after: Rulebook) -> bool:
-    """True if one officer is enough afterwards, and was not before."""
+    """Check whether the change from ``before`` to ``after`` switches off two-person approval."""
     return before.has_four_eyes and not after.has_four_eyes
 
 
 def first_day(in_force: Rulebook, after: Rulebook, today: date) -> date:
-    """From when on ``after`` can apply.
+    """Return the earliest date on which the rulebook ``after`` may take effect.
 
-    It is compared with the rules in force, not with the newest. A version contains all before it, so any change during the ten
-    days would otherwise cut them short.
+    This is today, or ten days later if ``after`` switches off two-person approval. The comparison is with the rulebook
+    in force, not the newest one: each version includes all earlier changes, so any other change during the ten days
+    would otherwise shorten the notice period.
     """
     return today + NOTICE if ends_rule_of_two(in_force, after) else today
 

@@ -1,4 +1,4 @@
-"""Interpretations: the organ explains what a provision means (Art. 30)."""
+"""Interpretations: official statements by the association's office on what a provision means (Art. 30)."""
 
 from dataclasses import dataclass
 from datetime import date, datetime
@@ -16,10 +16,11 @@ from shared.kernel.actor import Subject
 
 @dataclass(frozen=True, kw_only=True)
 class Interpretation:
-    """An interpretation of a provision, which applies from ``effective_on`` on.
+    """An official interpretation of a provision, which takes effect on ``effective_on``.
 
-    Its text never changes, but a later interpretation can supersede it. ``in_own_case``: the organ declares that the
-    question affects the organ itself. ``house_rules``: the keys of those that it sets.
+    Its text is immutable, but a later interpretation can supersede it. ``in_own_case`` is true if the association's
+    office declares that the question affects the office itself. ``house_rules`` holds the keys of the house rules that
+    the interpretation sets.
     """
 
     id: str

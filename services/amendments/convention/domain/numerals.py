@@ -1,4 +1,7 @@
-"""Converts numbers from 1 to 999 to Chinese and Roman numerals, and back. Letters and English words go up to 26 and 99."""
+"""Conversion between integers and Chinese numerals, Roman numerals, letters and English words.
+
+Numerals cover 1 to 999, letters 1 to 26, and words 1 to 99.
+"""
 
 HIGHEST = 999
 _DIGITS = "零一二三四五六七八九"
@@ -22,7 +25,7 @@ _ROMAN = (
 
 
 def chinese(number: int) -> str:
-    """``number`` in Chinese numerals: 九, 十一, 二十, 一百零一, 一百一十."""
+    """Format ``number`` in Chinese numerals: 九, 十一, 二十, 一百零一, 一百一十."""
     hundreds, rest = divmod(number, 100)
     tens, ones = divmod(rest, 10)
     written = f"{_DIGITS[hundreds]}百" if hundreds else ""
@@ -34,7 +37,7 @@ def chinese(number: int) -> str:
 
 
 def roman(number: int) -> str:
-    """``number`` in Roman numerals."""
+    """Format ``number`` in uppercase Roman numerals."""
     written = ""
     for value, letters in _ROMAN:
         count, number = divmod(number, value)
@@ -68,7 +71,7 @@ HIGHEST_WORD, HIGHEST_LETTER = 99, 26
 
 
 def word(number: int) -> str:
-    """``number`` as an English word: Nine, Twenty-One. Higher numbers are written in digits."""
+    """Format ``number`` as an English word, such as Nine or Twenty-One. Numbers above 99 are formatted as digits."""
     if not 0 < number <= HIGHEST_WORD:
         return str(number)
     tens, ones = divmod(number, 10)
@@ -78,7 +81,7 @@ def word(number: int) -> str:
 
 
 def letter(number: int) -> str:
-    """``number`` as a letter: a, b, c. Higher numbers are written in digits."""
+    """Format ``number`` as a lowercase letter (1 is "a"). Numbers above 26 are formatted as digits."""
     return chr(ord("a") + number - 1) if 0 < number <= HIGHEST_LETTER else str(number)
 
 
@@ -87,7 +90,7 @@ _FROM_ROMAN = {roman(n): n for n in range(1, HIGHEST + 1)}
 
 
 def from_chinese(written: str) -> int | None:
-    """The value of Chinese numerals, also of formal ones such as 壹. None if they are not a number from 1 to 999."""
+    """Parse Chinese numerals, including formal ones such as 壹. Return None unless they are a number from 1 to 999."""
     return _FROM_CHINESE.get(
         written.replace("壹拾", "十", written.startswith("壹拾")).translate(_PLAIN)
     )
@@ -97,12 +100,12 @@ _FROM_WORD = {word(n).lower(): n for n in range(1, HIGHEST_WORD + 1)}
 
 
 def from_word(written: str) -> int | None:
-    """The value of an English word. None if it is not a number from 1 to 99."""
+    """Parse an English number word. Return None unless it is a number from 1 to 99."""
     return _FROM_WORD.get(written.lower().replace(" ", "-"))
 
 
 def from_letter(written: str) -> int | None:
-    """The place of a letter in the alphabet. None if it is no single letter."""
+    """Return a letter's position in the alphabet ("a" is 1), or None if the string is not a single ASCII letter."""
     return (
         ord(written.lower()) - ord("a") + 1
         if len(written) == 1 and written.isascii() and written.isalpha()
@@ -111,7 +114,7 @@ def from_letter(written: str) -> int | None:
 
 
 def from_western(written: str) -> int | None:
-    """The value of ASCII digits or Roman numerals. None if they are not a number from 1 to 999."""
+    """Parse ASCII digits or Roman numerals. Return None unless they are a number from 1 to 999."""
     if written.isascii() and written.isdigit() and written[0] != "0":
         return int(written) if int(written[:4]) <= HIGHEST else None
     return _FROM_ROMAN.get(written.upper())

@@ -1,4 +1,4 @@
-"""The text of a convention, divided into provisions. The id of a provision never changes and is never used again."""
+"""The text of a convention, structured as provisions. A provision's id never changes and is never reused."""
 
 import hashlib
 import re
@@ -24,16 +24,16 @@ from shared.kernel.text import Language, is_unseen
 
 LANGUAGES: tuple[Language, ...] = ("zh", "en")
 Wording = Mapping[Language, str | None]
-"""A text by language. The Chinese text is legally binding, if there is one. The English text is then a translation."""
+"""A text by language. If there is a Chinese text, it is legally binding and the English text is a translation."""
 
 
 def binding_language(titles: Wording) -> Language:
-    """The language of the binding text, which the title of a convention has."""
+    """Return a convention's legally binding language: English if its title is only in English, otherwise Chinese."""
     return "en" if titles.get("en") and not titles.get("zh") else "zh"
 
 
 def binding_text(texts: Wording) -> str | None:
-    """The text in the binding language."""
+    """Return the legally binding text: the Chinese one if there is one, otherwise the English one."""
     return texts.get("zh") or texts.get("en")
 
 
@@ -47,10 +47,11 @@ PREFIXES = {kind: prefix for prefix, kind in _KINDS.items()}
 
 
 def is_wording(text: str, kind: ProvisionKind = ProvisionKind.ARTICLE) -> bool:
-    """Whether ``text`` can be the text of a provision: 1 to 20,000 visible characters. Each paragraph is a trimmed line.
+    """Check whether ``text`` is valid as the text of a provision.
 
-    The title of a chapter or a section is one line. Private-use and unassigned characters do not count as visible, because each font may
-    show them differently.
+    It must have 1 to 20,000 visible characters, and each paragraph must be one non-empty line without surrounding
+    whitespace. The title of a chapter or section must be a single line. Private-use and unassigned characters do not
+    count as visible, because fonts may render them differently.
     """
     paragraphs = text.split("\n")
     return (
@@ -65,11 +66,15 @@ def is_wording(text: str, kind: ProvisionKind = ProvisionKind.ARTICLE) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class Provision:
-    """A chapter, section, article, item or annex. The text of a chapter, section or annex is its title. A repealed provision has no text.
+    """A chapter, section, article, item or annex of the convention.
 
-    ``older_translation``: the English text of an earlier wording, until the present one is translated. It is not in ``texts``,
-    because the first releases would show it there without a warning. ``labels``: its printed number, where this is not the
-    one that ``ConventionText.label`` would give it. It is empty for a provision without a number.
+    The text of a chapter, section or annex is its title. A repealed provision has no text.
+
+    ``older_translation`` holds the English text of an earlier wording until the current wording is translated. It is
+    separate from ``texts`` because the first releases would display it from there without a warning.
+
+    ``labels`` holds the printed number by language, only where it differs from the one that ``ConventionText.label``
+    would generate. An empty string marks an unnumbered provision.
     """
 
     id: str
@@ -83,24 +88,30 @@ class Provision:
 
     @property
     def shown(self) -> Wording:
-        """The texts that people read. The English one can be older than the Chinese one."""
+        """The provision's texts for display, falling back to the outdated English translation if there is no current
+        one.
+        """
         return {**self.texts, "en": self.texts.get("en") or self.older_translation}
 
     def reworded(self, texts: Wording) -> "Provision":
-        """The provision with other texts. If they have no English one, the present one stays as an older translation."""
+        """Return a copy of the provision with new texts.
+
+        If the new texts have no English version, the existing one is retained as ``older_translation``.
+        """
         older = None if texts.get("en") or not texts.get("zh") else self.shown["en"]
         return replace(self, texts=texts, older_translation=older)
 
     @property
     def law(self) -> tuple[str | None, bool]:
-        """The legally relevant part: the binding text, and whether the provision is repealed."""
+        """The legally relevant content of the provision: a tuple of its binding text and whether it is repealed."""
         return binding_text(self.texts), self.is_repealed
 
 
 class Numbering:
-    """Writes the numbers of provisions in their order. A list goes on in the form of its last number that was given.
+    """A generator of the printed numbers of provisions, which must be passed to it in document order.
 
-    So an inserted provision looks like those before it, and an ordinary text needs no ``Provision.labels``.
+    Each list continues in the style of its last explicit label. An inserted provision therefore looks like the ones
+    before it, and a regularly numbered text needs no ``Provision.labels``.
     """
 
     def __init__(self, headings: Headings, language: Language) -> None:
@@ -109,7 +120,7 @@ class Numbering:
         self._lists: dict[tuple[str | None, ProvisionKind], str] = {}
 
     def next(self, provision: Provision) -> str:
-        """The printed number of the next provision."""
+        """Return the printed number of ``provision``, which must be the next provision in document order."""
         key, number = (provision.parent, provision.kind), Number.parse(provision.number)
         own = provision.labels.get(self._language)
         if own is not None:
@@ -125,7 +136,10 @@ class Numbering:
 
 @dataclass(frozen=True)
 class ConventionText:
-    """All provisions in order. A chapter is followed by its articles, and an article by its items. Annexes come last."""
+    """The full text of a convention: its title, heading patterns and all provisions in document order.
+
+    A chapter is followed by its articles, and an article by its items. Annexes come last.
+    """
 
     provisions: tuple[Provision, ...]
     titles: Wording
@@ -133,7 +147,7 @@ class ConventionText:
 
     @property
     def binding(self) -> Language:
-        """The language of the binding text."""
+        """The language of the legally binding text."""
         return binding_language(self.titles)
 
     @cached_property
@@ -143,7 +157,7 @@ class ConventionText:
 
     @cached_property
     def digest(self) -> str:
-        """SHA-256 (hex) of the legally binding text, as canonical JSON. A new translation does not change it."""
+        """The SHA-256 hex digest of the legally binding text as canonical JSON. Translations do not affect it."""
         law = {
             "title": binding_text(self.titles),
             "provisions": [[p.id, p.parent, *p.law] for p in self.provisions],
@@ -151,7 +165,10 @@ class ConventionText:
         return hashlib.sha256(canonical(law)).hexdigest()
 
     def without_unused_headings(self) -> "ConventionText":
-        """The same text without the default heading of sections, if it has none. Release 0.1.0 cannot read that heading."""
+        """Return the text without the default heading pattern for sections, unless the text has sections.
+
+        Release 0.1.0 cannot read a stored text that contains this pattern.
+        """
         section = ProvisionKind.SECTION
         if any(provision.kind is section for provision in self.provisions):
             return self
@@ -166,20 +183,24 @@ class ConventionText:
         return replace(self, headings=headings)
 
     def get(self, provision_id: str) -> Provision:
-        """One provision. Raises ProvisionUnknown."""
+        """Return the provision with the given id, or raise ``ProvisionUnknown``."""
         try:
             return self.by_id[provision_id]
         except KeyError:
             raise ProvisionUnknown from None
 
     def label(self, provision: Provision, language: Language) -> str:
-        """The printed number of a provision, such as ``Article 9`` or ``2.1``. It is empty if there is none."""
+        """Return the printed number of a provision, such as ``Article 9`` or ``2.1``, or "" if it is unnumbered."""
         known = self._labels[language].get(provision.id)
         return Numbering(self.headings, language).next(provision) if known is None else known
 
     @cached_property
     def _labels(self) -> Mapping[Language, Mapping[str, str]]:
-        """Without a translation, a missing number stays missing, and one such as ``2.1`` stays as it is."""
+        """The printed numbers of all provisions, by language and provision id.
+
+        An untranslated provision that is unnumbered, or has a decimal number such as ``2.1``, uses the label of the
+        binding language in both languages.
+        """
         found: dict[Language, dict[str, str]] = {}
         for language in LANGUAGES:
             numbering = Numbering(self.headings, language)
@@ -192,11 +213,11 @@ class ConventionText:
         return found
 
     def of_kind(self, kind: ProvisionKind) -> Iterator[Provision]:
-        """All provisions of one kind, in order."""
+        """Iterate over the provisions of one kind, in document order."""
         return (provision for provision in self.provisions if provision.kind is kind)
 
     def children(self, parent: str | None) -> list[Provision]:
-        """The provisions directly under ``parent``, in order. None stands for the top level."""
+        """Return the direct children of ``parent`` in order, or the top-level provisions if ``parent`` is None."""
         return [*self._children.get(parent, ())]
 
     @cached_property
@@ -207,14 +228,16 @@ class ConventionText:
         return found
 
     def within(self, provision_id: str) -> list[Provision]:
-        """A provision and everything under it, in order. Raises ProvisionUnknown."""
+        """Return a provision and all its descendants, in document order. Raises ``ProvisionUnknown``."""
         below = (each for child in self.children(provision_id) for each in self.within(child.id))
         return [self.get(provision_id), *below]
 
 
 @dataclass(frozen=True, slots=True)
 class Place:
-    """The parts of a provision id. ``parent``: for an item or a section, the id of the provision in which it stands."""
+    """A parsed provision id. ``parent`` is the id of the enclosing provision, and is set only for items and
+    sections.
+    """
 
     kind: ProvisionKind
     number: Number
@@ -233,12 +256,12 @@ class Place:
 
     @property
     def id(self) -> str:
-        """The provision id."""
+        """The provision id built from these parts, such as ``art_9_2``."""
         return f"{self.parent or PREFIXES[self.kind]}_{self.number}"
 
 
 def citation(provision_id: str) -> str:
-    """A short reference: ``9(2)`` for ``art_9_2``, ``9`` for ``art_9``, ``chapter 1``, ``annex 1(2)``."""
+    """Return the short citation of a provision: ``9(2)`` for ``art_9_2``, ``9``, ``chapter 1``, ``annex 1(2)``."""
     place = Place.of(provision_id)
     if place.kind is ProvisionKind.SECTION:
         return f"{citation(str(place.parent))}, section {place.number}"
@@ -251,7 +274,7 @@ def citation(provision_id: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Translation:
-    """A change of the English text of a provision. The English text is not legally binding."""
+    """The record of a change to a provision's English translation, which is not legally binding."""
 
     number: int
     provision_id: str

@@ -27,7 +27,11 @@ _FORMS = [
     {"type": "string", "pattern": pattern, "maxLength": LONGEST_ID}
     for pattern in (SHALLOW_ID_PATTERN, PROVISION_ID_PATTERN)
 ]
-"""The released form stands beside the wider one, so that tools see that it is still accepted."""
+"""The two JSON schemas that a provision id may match.
+
+The narrower pattern of the first releases is listed next to the wider one, so that tools can see that it is still
+accepted.
+"""
 
 ProvisionId = Annotated[
     str,
@@ -36,12 +40,14 @@ ProvisionId = Annotated[
 ]
 IsOlder = Annotated[
     bool,
-    Field(description="True if the English text is the translation of an earlier Chinese wording."),
+    Field(
+        description="True if the English text is outdated: it translates an earlier Chinese wording."
+    ),
 ]
 
 
 class Translate(Body):
-    """The new English text of a provision, and the reasons."""
+    """A new English translation of a provision, with the reasons for the change."""
 
     model_config = sent(
         {
@@ -57,7 +63,7 @@ class Translate(Body):
 
 
 class TranslationOut(View):
-    """A change of the English text, which is not legally binding."""
+    """A change to the English translation of a provision. The translation is not legally binding."""
 
     number: int
     provision_id: str
@@ -68,7 +74,7 @@ class TranslationOut(View):
 
 
 class InterpretationBesideOut(View):
-    """An interpretation, as part of the provision that it explains."""
+    """An official interpretation, embedded in the provision that it explains."""
 
     id: str
     number: int
@@ -76,7 +82,9 @@ class InterpretationBesideOut(View):
     effective_on: date
     stale_since: Annotated[
         int | None,
-        Field(description="The first version after the interpretation that changed the provision."),
+        Field(
+            description="The first version that changed the provision after the interpretation was issued, if any."
+        ),
     ]
 
 
@@ -104,7 +112,11 @@ def provisions_out(
     versions: Iterable[VersionHead],
     interpretations: Sequence[Any],
 ) -> list[ProvisionOut]:
-    """The views of ``provisions`` in ``version``, one of ``versions``. ``interpretations``: the rows of all valid ones."""
+    """Build the response models for ``provisions`` of ``version``, each with its interpretations.
+
+    ``versions`` are all versions of the convention, used to find where each provision last changed. ``interpretations``
+    are the rows of all current interpretations.
+    """
     text, changed = version.text, changed_in(versions, version.number)
     beside: dict[str, list[InterpretationBesideOut]] = {}
     for row in interpretations:
@@ -131,8 +143,8 @@ def provisions_out(
 class VersionOut(View):
     """A version of the convention.
 
-    `valid_on` is the day on which the last initiating unit signed it or the members adopted it. `in_force_on` is the first
-    day on which it applies (Art. 26, 31).
+    `valid_on` is the date on which the last initiating unit signed it or the members adopted it. `in_force_on` is the
+    date on which it takes effect (Art. 26, 31).
     """
 
     object: Literal["convention_version"] = "convention_version"
@@ -144,18 +156,22 @@ class VersionOut(View):
     promulgated_at: datetime | None
     rulebook_version: int
     redline_url: str | None
-    previous: Annotated[int | None, Field(description="The version that this one changes.")] = None
+    previous: Annotated[
+        int | None, Field(description="The number of the version that this version amends.")
+    ] = None
     replaced_by: Annotated[
         int | None,
         Field(
-            description="Set if it never applies, because an amendment that begins earlier was published later. "
-            "That version has both."
+            description=(
+                "Set if this version never takes effect, because an amendment with an earlier effective date was published "
+                "after it. The replacing version contains both amendments."
+            )
         ),
     ] = None
 
     @classmethod
     def of(cls, version: VersionHead | Any, url: str) -> "VersionOut":
-        """The view of a version or of its row."""
+        """Build the response from a version object or its database row."""
         before, base = version.follows or version.number - 1, f"{url}/v1/convention"
         return cls.from_row(
             version,
@@ -168,9 +184,9 @@ class VersionOut(View):
 
 
 class ConventionOut(View):
-    """The text of the convention on a day or in a version.
+    """The text of the convention on a given date or in a given version.
 
-    `is_summary` is true if no text has been imported yet. The response then contains a summary that is part of this
+    `is_summary` is true if no text has been imported yet. The response then contains a summary that ships with this
     software.
     """
 
@@ -204,7 +220,10 @@ class ArticleOut(View):
         interpretations: Sequence[Any],
         url: str,
     ) -> "ArticleOut":
-        """The view of an article. ``provisions``: the article and its items. For the others see ``provisions_out``."""
+        """Build the response for an article.
+
+        ``provisions`` holds the article followed by its items. See ``provisions_out`` for the other arguments.
+        """
         return cls(
             number=provisions[0].number,
             version=VersionOut.of(version, url),
@@ -220,9 +239,9 @@ class ArticleHistoryOut(View):
 
 
 class RunOut(View):
-    """One step of a comparison: `old` became `new`.
+    """A segment of a text diff, in which `old` became `new`.
 
-    All `old` values joined give the old text, all `new` values joined the new text.
+    Concatenating all `old` values gives the old text, and concatenating all `new` values gives the new text.
     """
 
     kind: Kind
@@ -231,15 +250,14 @@ class RunOut(View):
 
     @classmethod
     def of(cls, opcode: Opcode) -> "RunOut":
-        """The view of a step."""
         return cls(kind=opcode.kind, old=opcode.old_text, new=opcode.new_text)
 
 
 class ProvisionRedlineOut(View):
-    """The differences in one provision.
+    """The diff of one provision between two versions.
 
-    `taken_out` (only the old text has the provision) and `restored` (it is no longer repealed) occur only if `to` is the
-    earlier version.
+    `taken_out` (the provision exists only in the old text) and `restored` (it is repealed only in the old text) occur
+    only if `to` is the earlier version.
     """
 
     id: str
@@ -254,7 +272,7 @@ class ProvisionRedlineOut(View):
     def of(
         cls, zh: ProvisionRedline, en: ProvisionRedline, text: ConventionText
     ) -> "ProvisionRedlineOut":
-        """The view of the redlines of a provision, which is in ``text``."""
+        """Build the response from a provision's Chinese and English diffs. ``text`` must contain the provision."""
         provision = text.by_id[zh.provision_id]
         return cls(
             id=zh.provision_id,
@@ -268,14 +286,16 @@ class ProvisionRedlineOut(View):
 
 
 class RedlineOut(View):
-    """All provisions that differ between two texts."""
+    """A comparison of two convention texts, listing every provision that differs."""
 
     object: Literal["redline"] = "redline"
     provisions: list[ProvisionRedlineOut]
 
     @classmethod
     async def of(cls, old: ConventionText, new: ConventionText) -> "RedlineOut":
-        """The view of the differences. Long texts are slow to compare, so this runs in a thread."""
+        """Diff two convention texts and build the response. Runs in a thread, because long texts are slow to
+        compare.
+        """
         return await asyncio.to_thread(cls._compared, old, new)
 
     @classmethod
@@ -285,6 +305,6 @@ class RedlineOut(View):
             provisions=[
                 ProvisionRedlineOut.of(zh, en, new if zh.provision_id in new.by_id else old)
                 for zh, en in pairs
-                if en.difference != "unchanged"  # a change in Chinese is one in English, too
+                if en.difference != "unchanged"  # a Chinese change also counts as an English one
             ]
         )

@@ -27,11 +27,13 @@ NAMES = ("legal_name_zh", "legal_name_en", "legal_representative")
 
 @dataclass
 class InitiatingUnit:
-    """A unit that founds the convention. Its legal representative or its entrusted representative signs for it.
+    """An organization that founds the convention. Its legal representative or an entrusted representative signs for it.
 
-    ``particulars``: the other fields that the register needs, such as names and sectors. ``has_lost_sector``: a new text lacks
-    one of these sectors, so the unit cannot sign until it is named again. ``bears_changes``: so many more units can go, come or
-    get another signatory before its signature lapses. Nobody is bound to a list that is far from the one that was signed.
+    - ``particulars``: the other details that the member register needs, such as names and sectors.
+    - ``has_lost_sector``: a re-imported text is missing one of the unit's sectors, so the unit cannot sign until it is
+      listed again.
+    - ``bears_changes``: how many more units may be removed, added or given another signatory before this unit's
+      signature lapses. This keeps a unit from being bound to a list that differs greatly from the one it signed.
     """
 
     identifier: str
@@ -45,17 +47,20 @@ class InitiatingUnit:
 
     @property
     def contact(self) -> str:
-        """The unit's own e-mail address."""
+        """The unit's contact e-mail address, in lowercase."""
         return str(self.particulars["contact_email"]).lower()
 
     @property
     def signs_at(self) -> list[str]:
-        """Where those who can sign read e-mail: the addresses with which they sign in, or else that of the unit."""
+        """The e-mail addresses of the unit's signatories.
+
+        A signatory's sign-in name is used if it is an e-mail address, and otherwise the unit's contact address.
+        """
         subs = (one.sub.lower() for one in (self.legal_representative, self.entrusted) if one)
         return sorted({sub if is_mail_address(sub) else self.contact for sub in subs})
 
     def is_as(self, other: "InitiatingUnit | None") -> bool:
-        """Whether ``other`` is this unit with the same data and the same representatives."""
+        """Check whether ``other`` is the same unit, with identical details and representatives."""
         return other is not None and all(
             getattr(self, name) == getattr(other, name)
             for name in ("identifier", "particulars", "legal_representative", "entrusted")
@@ -67,13 +72,13 @@ class InitiatingUnit:
         return [str(sector) for sector in cast("Sequence[object]", self.particulars["sectors"])]
 
     def may_sign(self, subject: Subject) -> bool:
-        """Whether ``subject`` is the legal or the entrusted representative."""
+        """Check whether ``subject`` is the unit's legal representative or its entrusted representative."""
         return subject in (self.legal_representative, self.entrusted)
 
 
 @dataclass
 class Founding:
-    """The founding of the convention, from the naming of the units to the publication of the signed text."""
+    """The state of the convention's founding, from listing the initiating units to publishing the signed text."""
 
     text_digest: str
     units: Sequence[InitiatingUnit]
@@ -94,9 +99,9 @@ class Founding:
         return [unit for unit in self.units if unit.signed_at is None]
 
     def sign(self, subject: Subject, *, rulebook: Rulebook, now: datetime, today: date) -> bool:
-        """Sign for every unit that ``subject`` represents. Returns True if all units have now signed.
+        """Sign for every initiating unit that ``subject`` represents, and return True if all units have now signed.
 
-        Raises NotFound if ``subject`` represents no initiating unit, SignedAlready and SectorGone.
+        Raises ``NotFound`` if ``subject`` represents no initiating unit, ``SignedAlready`` and ``SectorGone``.
         """
         represented = [unit for unit in self.units if unit.may_sign(subject)]
         if not represented:
@@ -114,7 +119,10 @@ class Founding:
         return self.complete(rulebook, now, today)
 
     def complete(self, rulebook: Rulebook, now: datetime, today: date) -> bool:
-        """Make the convention valid if no signature is missing. Returns True if so."""
+        """Mark the convention as valid and set the publication deadline, if all initiating units have signed.
+
+        Returns False, and changes nothing, if a signature is missing.
+        """
         if self.unsigned:
             return False
         self.status = FOUNDING.after(self.status, FoundingAction.COMPLETION)
@@ -124,15 +132,16 @@ class Founding:
         return True
 
     def open_to(self, actor: Actor) -> list[str]:
-        """What ``actor`` can do now."""
+        """Return the names of the actions that ``actor`` may currently perform on the founding."""
         unsigned = (unit for unit in self.unsigned if not unit.has_lost_sector)
         signs = actor.subject is not None and any(u.may_sign(actor.subject) for u in unsigned)
         return FOUNDING.open_to({*actor.roles, *(["signatory"] if signs else [])}, self.status)
 
     def replace_earlier(self, earlier: "Founding") -> None:
-        """Replace ``earlier``. Raises FoundingBegun if all have signed.
+        """Carry over the signatures from ``earlier``, the list of initiating units that this founding replaces.
 
-        A unit that stays as it was keeps its signature, until more than a third of the list that it signed has changed.
+        An unchanged unit keeps its signature until more than a third of the list that it signed has changed. Raises
+        ``FoundingBegun`` if all units of ``earlier`` have signed.
         """
         if not earlier.unsigned:
             raise FoundingBegun
@@ -150,7 +159,10 @@ class Founding:
         self.version = earlier.version + 1
 
     def change_text(self, text_digest: str, rulebook: Rulebook, now: datetime) -> None:
-        """Another text, or other rules, need new signatures."""
+        """Switch the founding to a new text or new rules, and clear all signatures.
+
+        Units with a sector that is missing from the new rulebook are flagged with ``has_lost_sector``.
+        """
         self.text_digest = text_digest
         sectors = {sector.key for sector in rulebook.sectors}
         for unit in self.units:
@@ -159,13 +171,17 @@ class Founding:
         self._move(self.status, now)
 
     def publish(self, now: datetime, today: date) -> None:
-        """Publish the convention. A publication after the term is recorded as late, but it is valid (Art. 26)."""
+        """Mark the convention as published. Publication after the deadline is recorded as late, but is valid
+        (Art. 26).
+        """
         after = FOUNDING.after(self.status, FoundingAction.PUBLICATION)
         self.published_at, self.published_on = now, today
         self._move(after, now)
 
     def is_late(self, today: date) -> bool:
-        """Whether the convention was published after ``publish_by``, or is still unpublished after that day."""
+        """Check whether the convention was published after the deadline ``publish_by``, or is overdue for
+        publication.
+        """
         return self.publish_by is not None and (self.published_on or today) > self.publish_by
 
     def _move(self, status: FoundingStatus, now: datetime) -> None:
@@ -174,9 +190,10 @@ class Founding:
 
 
 def begin(text_digest: str, units: Sequence[InitiatingUnit], now: datetime) -> Founding:
-    """Begin a founding by ``units``. ``text_digest`` identifies the text that they sign.
+    """Validate the initiating units and create a founding. ``text_digest`` identifies the text that they will sign.
 
-    Raises UnitNotAcceptable if the register would refuse a unit, and UnitsNotDistinct.
+    Raises ``UnitNotAcceptable`` if the member register would reject a unit's details, and ``UnitsNotDistinct`` if the
+    list is empty or has duplicates.
     """
     wrong: list[str] = []
     twice: list[str] = []
@@ -194,7 +211,7 @@ def begin(text_digest: str, units: Sequence[InitiatingUnit], now: datetime) -> F
 
 
 def faulty_fields(unit: InitiatingUnit) -> Iterator[str]:
-    """The fields of ``unit`` that the register would refuse."""
+    """Yield the names of the fields of ``unit`` that the member register would reject."""
     if identifier_error(unit.identifier):
         yield "identifier"
     for name in NAMES:

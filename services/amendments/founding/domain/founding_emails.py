@@ -1,6 +1,7 @@
-"""Who hears of a change of the founding.
+"""Selection of the e-mails to send when the founding's text or its list of initiating units changes.
 
-Initiating units become members without a registrar. So whoever has signed, or is dropped, hears of each new list.
+Initiating units become members without a registrar's review. Units that have signed, or that are removed, are therefore
+notified of each new list.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -16,7 +17,10 @@ Reason = Literal["asked", "text_changed", "entry_changed", "list_changed", "drop
 
 @dataclass(frozen=True, slots=True)
 class Email:
-    """An e-mail about ``unit``. ``dropped``, ``entered``: the names of the units that have gone, and that are new or changed."""
+    """An e-mail to send to one address about the initiating unit ``unit``.
+
+    ``dropped`` holds the names of the units removed from the list, and ``entered`` those of the new or changed units.
+    """
 
     reason: Reason
     address: str
@@ -26,14 +30,21 @@ class Email:
 
 
 def emails_about_text(founding: Founding) -> Iterator[Email]:
-    """A unit whose sector is gone is asked when its entry is corrected."""
+    """Yield the e-mails that ask the initiating units to sign again because the text has changed.
+
+    A unit whose sector is missing from the new text is skipped. It is asked once its entry has been corrected.
+    """
     for unit in founding.units:
         if not unit.has_lost_sector:
             yield from (Email("text_changed", address, unit) for address in unit.signs_at)
 
 
 def emails_about_list(earlier: Sequence[InitiatingUnit], founding: Founding) -> Iterator[Email]:
-    """A list without a change reminds those who have not signed. Any other one does not ask them a second time."""
+    """Yield the e-mails to send when a list of initiating units is submitted in place of ``earlier``.
+
+    An unchanged list sends a reminder to the units that have not signed. A changed list asks new and changed units to
+    sign, and notifies those that have signed or were removed. Other units are not asked a second time.
+    """
     before, after = ({u.identifier: u for u in units} for units in (earlier, founding.units))
     dropped = [unit for unit in earlier if unit.identifier not in after]
     entered = [unit for unit in founding.units if not unit.is_as(before.get(unit.identifier))]
@@ -48,21 +59,31 @@ def emails_about_list(earlier: Sequence[InitiatingUnit], founding: Founding) -> 
 
 
 def _requests_to_sign(unit: InitiatingUnit, old: InitiatingUnit | None) -> Iterator[Email]:
-    """An address that had signed the ``old`` entry is told that the entry has changed."""
+    """Yield the e-mails that ask a unit's signatories to sign.
+
+    If the unit had signed its ``old`` entry, the signatories of that entry are notified that it has changed.
+    """
     signed_at = old.signs_at if old and old.signed_at else ()
     for address in unit.signs_at:
         yield Email("entry_changed" if address in signed_at else "asked", address, unit)
 
 
 def _news_for_signatory(unit: InitiatingUnit, dropped: str, entered: str) -> Iterator[Email]:
-    """A unit that had signed hears who else has changed. It is asked again if its signature no longer counts."""
+    """Yield the e-mails that tell a unit that had signed which other units have changed.
+
+    If its signature has lapsed, the unit is asked to sign again.
+    """
     reason: Reason = "list_changed" if unit.signed_at else "asked"
     for address in unit.signs_at:
         yield Email(reason, address, unit, dropped, entered)
 
 
 def _left_out(old: InitiatingUnit, new: InitiatingUnit | None) -> list[str]:
-    """Another signatory or contact address takes a unit from its people, as if it were dropped."""
+    """Return the e-mail addresses that are no longer part of a unit's entry. ``new`` is None if the unit was removed.
+
+    Replacing a signatory or the contact address takes control of the unit from those people, so they are notified as if
+    the unit had been removed.
+    """
     signing, contact = (set(new.signs_at), {new.contact}) if new else (set(), set())
     return sorted((set(old.signs_at) - signing) | ({old.contact} - signing - contact))
 

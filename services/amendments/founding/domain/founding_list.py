@@ -1,4 +1,4 @@
-"""Reads the initiating units from rows that were copied from a spreadsheet. The columns are those of a member list."""
+"""Parsing of initiating units from pasted spreadsheet rows, which have the same columns as a member list."""
 
 import csv
 import io
@@ -24,7 +24,10 @@ Mistake = dict[str, object]
 def listed_units(
     table: str, sectors: Sequence[Sector], issuer: Issuer, room: int = MOST_UNITS
 ) -> list[InitiatingUnit]:
-    """The units in ``table``, at most ``room``. Raises ListNotAcceptable, with the mistakes of all rows."""
+    """Parse and validate the initiating units in ``table``, a string of tab- or comma-separated rows.
+
+    At most ``limit`` units are allowed. Raises ``ListNotAcceptable`` with the errors of all rows.
+    """
     if not (issuer.names_addresses or issuer.is_for_trials):
         raise _refusal("no_sign_in_by_mail")
     rows = list(_by_column(table))
@@ -34,7 +37,7 @@ def listed_units(
     units: dict[str, InitiatingUnit] = {}
     mistakes: list[Mistake] = []
     for line, cells in rows:
-        if cells is None:  # no report could name it as left out
+        if cells is None:  # an error, since no report could list the row as skipped
             mistakes.append(_mistake("no_unit", line=line))
             continue
         unit = _unit(cells, known, issuer)
@@ -49,7 +52,7 @@ def listed_units(
 
 
 def _rows(table: str) -> Iterator[tuple[int, list[str]]]:
-    """The rows that are not blank, each with its first line."""
+    """Yield the line number and the cells of each non-blank row. A multi-line row has the number of its first line."""
     between = "\t" if "\t" in table else ","
     reader, line = csv.reader(io.StringIO(table, newline=None), delimiter=between, strict=True), 1
     try:
@@ -65,7 +68,11 @@ def _rows(table: str) -> Iterator[tuple[int, list[str]]]:
 
 
 def _by_column(table: str) -> Iterator[tuple[int, dict[str, str] | None]]:
-    """The rows below the column names, which can be repeated. A title can stand above them. None for a total or a note."""
+    """Yield the line number and the cells, keyed by column, of each row below the header row.
+
+    The header may be repeated, and a title may precede it. For a row that holds a total or a note instead of a unit,
+    None is yielded in place of the cells.
+    """
     columns: list[str] = []
     header: list[str] = []
     for line, cells in _rows(table):

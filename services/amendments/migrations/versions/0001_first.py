@@ -1,4 +1,4 @@
-"""Creates the tables of the amendments service."""
+"""Create the initial tables of the amendments service."""
 
 import sqlalchemy as sa
 from alembic import op

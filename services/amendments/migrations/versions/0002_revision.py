@@ -1,4 +1,4 @@
-"""Count the changes of the convention."""
+"""Add a revision counter to the convention, and create the ``acts`` audit table."""
 
 import sqlalchemy as sa
 from alembic import op

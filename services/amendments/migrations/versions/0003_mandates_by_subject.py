@@ -1,4 +1,4 @@
-"""Find the mandates of a person without knowing the member."""
+"""Index the roster's mandates by subject, so that a person's mandates can be found without a member id."""
 
 from alembic import op
 

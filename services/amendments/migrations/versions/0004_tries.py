@@ -1,4 +1,4 @@
-"""Count how many processes a message has ended."""
+"""Add ``poison_messages.tries``, which counts the processes that died while reading a message."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Rebuild the roster beside the present one."""
+"""Add ``roster_state.is_rebuilt``, so that the roster can be rebuilt while the current one stays in use."""
 
 import sqlalchemy as sa
 from alembic import op

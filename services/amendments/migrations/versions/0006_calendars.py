@@ -1,4 +1,4 @@
-"""Calendar addresses."""
+"""Create the ``calendars`` table for secret calendar feed URLs."""
 
 import sqlalchemy as sa
 from alembic import op

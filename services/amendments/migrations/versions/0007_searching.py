@@ -1,4 +1,4 @@
-"""Names in the form in which they are searched."""
+"""Add a generated column with normalized member names, for searching."""
 
 from shared.db.migrations import create_searchable, drop_searchable
 

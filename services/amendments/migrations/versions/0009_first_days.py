@@ -1,4 +1,4 @@
-"""Remember when members hear that a version has come into force."""
+"""Add ``versions.remind_at``, the time at which members are notified that a version has come into force."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Drafts of proposals."""
+"""Create the table for drafts of amendment proposals."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""The officers."""
+"""Create the ``officers`` table, the local copy of the association's staff list."""
 
 from alembic import op
 

@@ -1,4 +1,4 @@
-"""The days off that the office has entered."""
+"""Create the ``entered_days`` table for the public holidays that the association's office has recorded."""
 
 from alembic import op
 

@@ -1,4 +1,4 @@
-"""Let an amendment begin before versions that are published already."""
+"""Add ``follows`` and ``replaced_by`` to versions, so that an amendment can take effect before published ones."""
 
 import sqlalchemy as sa
 from alembic import op

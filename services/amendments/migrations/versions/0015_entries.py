@@ -1,4 +1,7 @@
-"""Changes without a ballot with their objections, and what keeps an import from replacing the text."""
+"""Add storage for amendments recorded without a ballot, and for members' objections to them.
+
+Also add the columns that determine whether an import may still replace the text.
+"""
 
 import sqlalchemy as sa
 from alembic import op

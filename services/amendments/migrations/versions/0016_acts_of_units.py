@@ -1,4 +1,4 @@
-"""Find the acts of a unit."""
+"""Index the ``acts`` audit table by member."""
 
 from alembic import op
 

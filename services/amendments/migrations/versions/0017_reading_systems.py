@@ -1,4 +1,4 @@
-"""Add whether a system may read what its unit reads."""
+"""Add ``roster_mandates.reads_all``, which lets a member's software system read everything the member can."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Separates the Chinese text of a published page from its English translation."""
+"""Separation of an imported document into its Chinese text and its English translation."""
 
 import re
 from collections.abc import Sequence
@@ -11,7 +11,11 @@ Parts = dict[Language, list[Line]]
 
 
 def by_language(lines: list[Line]) -> Parts:
-    """The lines of each language. A translation stands before or after the Chinese text, or below each of its lines."""
+    """Split the lines of an imported document by language.
+
+    The translation may come before or after the Chinese text, or be interleaved with it line by line. If no translation
+    is detected, all lines are returned under ``zh``.
+    """
     numbered = _split([line for line in lines if line.labels or line.mark == PROVISION])
     chinese, english = numbered["zh"], numbered["en"]
     if not _is_translation(english, chinese):
@@ -40,7 +44,7 @@ def _split(lines: Sequence[Line]) -> Parts:
 
 
 def _is_translation(english: Sequence[Line], chinese: Sequence[Line]) -> bool:
-    """Whether the numbered English lines translate the Chinese ones, and are not just a list within them."""
+    """Check whether the numbered English lines translate the Chinese text, rather than being a list within it."""
     if not chinese or len(english) < min(2, len(chinese)):
         return False
     if not any(label.is_known for line in chinese for label in line.labels):
@@ -51,13 +55,19 @@ def _is_translation(english: Sequence[Line], chinese: Sequence[Line]) -> bool:
 
 
 def _english_first(lines: list[Line], last_english: Line) -> Parts:
-    """The Chinese text begins with its first line after the last numbered English one."""
+    """Split a document in which the English translation precedes the Chinese text.
+
+    The Chinese part starts at the first Chinese line after the last numbered English line.
+    """
     cut = next(n for n in _chinese_places(lines) if lines[n].number > last_english.number)
     return {"zh": lines[cut:], "en": lines[:cut]}
 
 
 def _chinese_first(lines: list[Line], english: Sequence[Line]) -> Parts:
-    """The Chinese text ends with its last line before the first English article."""
+    """Split a document in which the Chinese text precedes the English translation.
+
+    The Chinese part ends at the last Chinese line before the first English article.
+    """
     begins = next((one for one in english if one.labels and one.labels[0].is_known), english[0])
     cut = max(n for n in _chinese_places(lines) if lines[n].number < begins.number) + 1
     return {"zh": lines[:cut], "en": lines[cut:]}
