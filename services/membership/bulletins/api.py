@@ -1,4 +1,4 @@
-"""``/v1/register`` and ``/v1/bulletins``: the register's version and public changes, bulletins and errata."""
+"""Routes under ``/v1/register`` and ``/v1/bulletins``: register summary, public changes, bulletins and errata."""
 
 from datetime import date, datetime
 from typing import Annotated, Any, Literal, TypeVar
@@ -32,13 +32,15 @@ register_router = APIRouter(prefix="/v1/register", tags=["register"], route_clas
 Head = Annotated[
     str,
     Field(
-        description="SHA-256 of the change `register_version` and of the head before it. `/docs/proofs` has the recipe."
+        description="SHA-256 hash of the change numbered `register_version` and the previous head. See `/docs/proofs` for how to compute it."
     ),
 ]
 
 
 class RegisterOut(View):
-    """The register at the end of a day, as known now, with the head of its hash chain."""
+    """A summary of the member register at the end of a given day, based on current data, with the head of its hash
+    chain.
+    """
 
     object: Literal["register"] = "register"
     url: str
@@ -54,7 +56,7 @@ class RegisterOut(View):
 
 
 class MovementOut(View):
-    """One public change. It does not say why a unit ceased."""
+    """A public change in the member register. The reason why a membership ended is not included."""
 
     object: Literal["movement"] = "movement"
     register_version: int
@@ -68,43 +70,47 @@ class MovementOut(View):
 
 
 class PointOut(View):
-    """The number of members at the end of a day."""
+    """The number of members at the end of a given day."""
 
     on: date
     members_count: int
 
 
 class GrowthOut(View):
-    """How the number of members changed."""
+    """The number of members over time."""
 
     object: Literal["growth"] = "growth"
     points: list[PointOut]
 
 
 class CallerOut(View):
-    """What the association knows of the caller."""
+    """Whether the caller is known to the association."""
 
     object: Literal["caller"] = "caller"
     is_known: Annotated[
         bool,
         Field(
-            description="Whether the caller has or had a mandate or an office, is a party to an application, or signs in with the contact"
-            " address of a unit."
+            description="Whether the caller is or was a unit's representative or an officer, is a party to a membership application, or signed in with a unit's contact address."
         ),
     ]
 
 
-@register_router.get("", dependencies=[Depends(VISIBLE)], summary="Summary of the register")
+@register_router.get(
+    "", dependencies=[Depends(VISIBLE)], summary="Get a summary of the member register"
+)
 @declares(DayInTheFuture)
 async def read_register(
     ctx: CurrentContext,
     as_of: Annotated[
-        Day | None, Query(description="Show the end of this day, as known now. Default: today.")
+        Day | None,
+        Query(
+            description="Return the state at the end of this date, based on current data. Defaults to today."
+        ),
     ] = None,
 ) -> RegisterOut:
-    """Member counts, and a digest of the member ids. The day cannot be in the future.
+    """Returns the member counts and a hash of the member ids for a given date, which cannot be in the future.
 
-    Before its first entry, the register is empty and `explanation` says so.
+    For dates before the first entry, the register is empty and `explanation` says so.
     """
     row = await register.read_register(ctx.db, as_of)
     empty = why_empty(row.as_of, first_change_on=row.first_change_on, today=row.today)
@@ -118,28 +124,40 @@ async def read_register(
     )
 
 
-@register_router.get("/growth", dependencies=[Depends(VISIBLE)], summary="Members over the years")
+@register_router.get(
+    "/growth", dependencies=[Depends(VISIBLE)], summary="Get the number of members over time"
+)
 async def read_growth(ctx: CurrentContext) -> GrowthOut:
-    """The number of members at the end of each day on which it changed, as known now."""
+    """Returns the number of members at the end of each day on which that number changed, based on current data."""
     rows = await ctx.db.rows(register.GROWTH)
     return GrowthOut(points=[PointOut(on=row.on, members_count=row.members_count) for row in rows])
 
 
 @register_router.get(
-    "/movements", dependencies=[Depends(VISIBLE)], summary="Changes of the register"
+    "/movements",
+    dependencies=[Depends(VISIBLE)],
+    summary="List public changes in the member register",
 )
 async def list_movements(
     ctx: CurrentContext,
     pager: CurrentPager,
     after_version: Annotated[
-        int, Query(ge=0, lt=2**31, description="Only changes with a higher register version.")
+        int,
+        Query(
+            ge=0,
+            lt=2**31,
+            description="Return only changes with a register version higher than this.",
+        ),
     ] = 0,
     latest_first: Annotated[bool, Query()] = False,
     by_day: Annotated[
-        bool, Query(description="Only units that joined or ceased, in the order of `effective_on`.")
+        bool, Query(description="Return only units that joined or left, sorted by `effective_on`.")
     ] = False,
 ) -> Page[MovementOut]:
-    """Public changes by register version, oldest first unless `latest_first` is true."""
+    """Lists new members, terminations and changes of public member details.
+
+    Changes are sorted by register version, oldest first unless `latest_first` is true.
+    """
     return await pager.page(
         ctx.db,
         store.public_movements(latest_first=latest_first, by_day=by_day),
@@ -149,10 +167,16 @@ async def list_movements(
 
 
 @register_router.get(
-    "/caller", dependencies=[Depends(SIGNED_IN)], summary="Whether the association knows you"
+    "/caller",
+    dependencies=[Depends(SIGNED_IN)],
+    summary="Check whether the association knows the caller",
 )
 async def read_caller(ctx: CurrentContext) -> CallerOut:
-    """Sign-in by e-mail asks this if strangers want very many codes. People whom the association knows still get theirs."""
+    """Returns whether the association has any record of the caller.
+
+    E-mail sign-in uses this when unknown people request a very large number of sign-in codes, so that known people
+    still receive theirs.
+    """
     return CallerOut(is_known=await store.is_known(ctx.db, ctx.actor))
 
 
@@ -164,7 +188,10 @@ Number = Annotated[int, Path(ge=1, lt=2**31)]
 
 
 class MovementLineOut(View):
-    """A line of a bulletin. ``is_late``: the change took effect before ``from_day``, but was entered after the last edition."""
+    """A register change listed in a bulletin.
+
+    `is_late` is true if the change took effect before `from_day` but was recorded after the previous edition.
+    """
 
     register_version: int
     kind: Literal["joined", "ceased", "renamed"]
@@ -178,7 +205,7 @@ class MovementLineOut(View):
 
 
 class BulletinSummaryOut(View):
-    """An edition in a list."""
+    """A summary of a bulletin edition, without its list of changes."""
 
     id: str
     object: Literal["bulletin"] = "bulletin"
@@ -197,18 +224,23 @@ class BulletinSummaryOut(View):
 
 
 class BulletinOut(BulletinSummaryOut):
-    """A complete edition. Its content never changes. `errata`: the numbers of the editions that correct it."""
+    """A complete bulletin edition. Its content never changes. `errata` lists the numbers of the editions that correct
+    it.
+    """
 
     movements: list[MovementLineOut]
     correction: dict[str, str] | None
     errata: list[int]
     checkpoint: Annotated[
-        str | None, Field(description="The newest checkpoint of the public log, if there is one.")
+        str | None,
+        Field(
+            description="The latest checkpoint of the public log at the time of publication, if any."
+        ),
     ]
 
 
 class PublishErratum(Body):
-    """What was wrong and what is right, in Chinese and English."""
+    """The text of an erratum in Chinese and English, stating the error in the bulletin and its correction."""
 
     model_config = sent(
         {"correction_zh": "第三行名称应为……", "correction_en": "Line 3 should read …"}
@@ -220,7 +252,7 @@ class PublishErratum(Body):
 
 @router.get("", dependencies=[Depends(VISIBLE)], summary="Bulletins")
 async def list_bulletins(ctx: CurrentContext, pager: CurrentPager) -> Page[BulletinSummaryOut]:
-    """Newest first."""
+    """Lists the bulletins, which report the register changes of each period, newest first."""
     return await pager.page(
         ctx.db, store.EDITIONS, lambda row: _shown(BulletinSummaryOut, row, ctx.url)
     )
@@ -229,7 +261,7 @@ async def list_bulletins(ctx: CurrentContext, pager: CurrentPager) -> Page[Bulle
 @router.get(
     "/{number}",
     dependencies=[Depends(VISIBLE)],
-    summary="A bulletin",
+    summary="Get a bulletin",
     response_model=BulletinOut,
     responses=CSV_RESPONSE,
 )
@@ -237,7 +269,7 @@ async def list_bulletins(ctx: CurrentContext, pager: CurrentPager) -> Page[Bulle
 async def read_bulletin(
     number: Number, ctx: CurrentContext, response: Response, accept: Annotated[str, Header()] = ""
 ) -> BulletinOut | Response:
-    """JSON, or CSV if `Accept` prefers `text/csv`."""
+    """Returns a bulletin edition as JSON, or as CSV if the `Accept` header prefers `text/csv`."""
     row = await store.get_edition(ctx.db, number)
     if prefers(accept, CSV):
         return Response(
@@ -253,11 +285,13 @@ async def read_bulletin(
     "/{number}/errata",
     dependencies=[Depends(REGISTRAR_OF_PUBLIC)],
     status_code=201,
-    summary="Publish an erratum to a bulletin",
+    summary="Publish a correction to a bulletin",
 )
 @declares(EditionUnknown, NotFound, Outdated)
 async def publish_erratum(number: Number, body: PublishErratum, ctx: CurrentContext) -> BulletinOut:
-    """The erratum is a new numbered edition. The edition that it corrects stays, and names it in `errata`."""
+    """Publishes an erratum as a new numbered edition. The corrected edition is unchanged and lists the erratum in
+    `errata`.
+    """
     correction = body.correction_zh, body.correction_en
     erratum = await usecases.publish_erratum(ctx.tx, number, *correction)
     return _bulletin(await store.get_edition(ctx.tx, erratum), ctx.url)

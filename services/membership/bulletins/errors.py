@@ -8,4 +8,4 @@ class EditionUnknown(NotFound):
     """No bulletin has this number."""
 
     zh = "没有此编号的成员通报。"
-    title = Text("没有该期通报", "No such edition of the bulletin")
+    title = Text("没有该期通报", "Bulletin not found")

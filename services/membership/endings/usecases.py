@@ -1,6 +1,6 @@
-"""How memberships end: withdrawal, merger, dissolution and cancellation.
+"""Use cases for terminating a membership by withdrawal, merger, dissolution or cancellation.
 
-What a registrar enters is confirmed, contested or put right.
+This includes approvals, objections and reversals.
 """
 
 from datetime import date
@@ -59,7 +59,7 @@ async def withdraw(
     by: Actor,
     expected: Expected = ANY_VERSION,
 ) -> None:
-    """Withdraw from the convention, at once or on a later day (Art. 28)."""
+    """Withdraw a unit from the convention, immediately or on a later date (Art. 28)."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
     rulebook = await rulebook_in_force(tx)
@@ -75,10 +75,9 @@ async def withdraw(
 async def merge_members(
     tx: Transaction, member_id: str, successor_id: str, act: RegisteredAct, expected: Expected
 ) -> None:
-    """End a membership because the unit merges into another member, once the days to object are over.
+    """Record a unit's merger into another member, which ends its membership after the objection period.
 
-    Only the ending gets a register version. It names the successor, whose own membership does not
-    change.
+    Only the termination gets a register version. It refers to the successor, whose own membership does not change.
     """
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
@@ -100,7 +99,7 @@ async def dissolve_member(
     dissolved_on: date | None,
     expected: Expected,
 ) -> None:
-    """End a membership because the unit ceases to exist, once the days to object are over."""
+    """Record a unit's dissolution, which ends its membership after the objection period."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
     awaited = await members.mergers_into(tx, member.id)
@@ -113,7 +112,9 @@ async def dissolve_member(
 async def record_withdrawal(
     tx: Transaction, member_id: str, act: RegisteredAct, expected: Expected
 ) -> None:
-    """Enter the withdrawal of a unit that declared it in writing. It ends like a dissolution: another registrar confirms it."""
+    """Record a withdrawal that a unit declared in writing. Like a dissolution, it needs a second registrar's
+    approval.
+    """
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
     rulebook = await rulebook_in_force(tx)
@@ -126,11 +127,15 @@ async def record_withdrawal(
 async def retract_ending(
     tx: Transaction, member_id: str, kind: Ending, by: Actor, expected: Expected = ANY_VERSION
 ) -> None:
-    """Call off a pending withdrawal, merger or dissolution. A unit can take back its withdrawal until the end of its day."""
+    """Retract a pending withdrawal, merger or dissolution.
+
+    A unit can retract its own withdrawal until the end of the day on which it takes effect.
+    """
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
     happened = retract(member, kind, register.moment, by_registrar=by.has(Role.REGISTRAR))
-    if not any(isinstance(fact, EndingNotified) for fact in happened):  # else it hears of that
+    # ``EndingNotified`` already notifies the unit.
+    if not any(isinstance(fact, EndingNotified) for fact in happened):
         await tell_unit(tx, member, by, ["withdrawal_retraction"])
     if not by.has(Role.REGISTRAR):
         await tell_registrars_of_withdrawal(tx, member, "withdrawal_retraction", tx.today)
@@ -140,7 +145,7 @@ async def retract_ending(
 async def confirm_ending(
     tx: Transaction, ending_id: str, registrar: Subject, reasons: str | None
 ) -> None:
-    """Confirm what another registrar has entered about an ending."""
+    """Approve a membership termination, or the reversal of one, that another registrar recorded."""
     register = await lock_register(tx)
     member = await _member_of(tx, ending_id)
     rulebook = await rulebook_in_force(tx)
@@ -156,14 +161,16 @@ async def confirm_ending(
 
 
 async def object_to_ending(tx: Transaction, ending_id: str, objection: Objection) -> None:
-    """Object to an ending, as the unit itself or as its successor. A registrar must then decide again."""
+    """Record an objection to a termination by the unit or its successor. A registrar must then decide again."""
     register = await lock_register(tx)
     member = await _member_of(tx, ending_id, objection.member_id)
     await register.enter((member, object_to(member, ending_id, objection, register.moment)))
 
 
 async def reverse_ending(tx: Transaction, ending_id: str, reversal: Reversal) -> None:
-    """Put right an ending that took effect by mistake. The rulebook says whether a second registrar must agree."""
+    """Reverse a termination that took effect by mistake, subject to a second registrar's approval if the rulebook
+    requires it.
+    """
     register = await lock_register(tx)
     member = await _member_of(tx, ending_id)
     four_eyes = (await rulebook_in_force(tx)).has_four_eyes
@@ -175,7 +182,7 @@ async def reverse_ending(tx: Transaction, ending_id: str, reversal: Reversal) ->
 
 
 async def retract_reversal(tx: Transaction, ending_id: str) -> None:
-    """Take back or decline a reversal that waits for a second registrar."""
+    """Withdraw or decline a termination's reversal that is pending a second registrar's approval."""
     await lock_register(tx)
     member = await _member_of(tx, ending_id)
     take_back_reversal(member, ending_id)
@@ -183,7 +190,7 @@ async def retract_reversal(tx: Transaction, ending_id: str) -> None:
 
 
 async def cancel_membership(tx: Transaction, member_id: str, cancellation: Cancellation) -> None:
-    """End a membership by the decision in a case (Art. 23). A repeated event changes nothing."""
+    """Terminate a membership by a decision in a violation case (Art. 23). A duplicate event changes nothing."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id)
     happened = expel(member, new_id("end"), cancellation, register.moment)
@@ -191,14 +198,14 @@ async def cancel_membership(tx: Transaction, member_id: str, cancellation: Cance
 
 
 async def stay_cancellation(tx: Transaction, member_id: str, case_id: str) -> None:
-    """Let a cancellation wait until its case confirms or annuls it (Art. 23)."""
+    """Suspend the cancellation of a membership until its violation case upholds or annuls it (Art. 23)."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id)
     await register.enter((member, stay(member, case_id, register.moment)))
 
 
 async def annul_cancellation(tx: Transaction, member_id: str, annulment: Annulment) -> None:
-    """Annul a cancellation: the unit never ceased, or is a member again from a given day (Art. 23)."""
+    """Annul the cancellation of a membership, restoring it without interruption or from a given date (Art. 23)."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id)
     happened = annul(member, annulment, new_id("per"), register.moment)

@@ -1,4 +1,4 @@
-"""Appointing and removing representatives, one-time codes, and notices about expiring mandates (Art. 24, 26)."""
+"""Use cases for appointing and removing representatives, one-time codes, and mandate expiry notices (Art. 24, 26)."""
 
 import base64
 import secrets
@@ -53,7 +53,7 @@ from shared.kernel.versions import Expected
 async def appoint_representative(
     tx: Transaction, member_id: str, by: Actor, appointment: Appointment, expected: Expected
 ) -> tuple[Member, Mandate]:
-    """Give a mandate. It is valid from now at the earliest."""
+    """Appoint a representative and return the member and the new mandate. The mandate cannot be backdated."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
     mandate_id = new_id("rep")
@@ -68,7 +68,7 @@ async def appoint_representative(
 async def remove_representative(
     tx: Transaction, member_id: str, by: Actor, mandate_id: str, expected: Expected
 ) -> tuple[Member, Mandate]:
-    """End a mandate at once. Earlier acts under it stay valid."""
+    """End a representative's mandate immediately. Actions already taken under the mandate remain valid."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
     await tell_unit(tx, member, by, ["representative_removed"])
@@ -86,7 +86,9 @@ async def set_reading(
     *,
     reads_all: bool,
 ) -> tuple[Member, Mandate]:
-    """Let a system read what its unit reads, or take that back. Returns the mandate that it has from now on."""
+    """Grant or revoke a system's read access to its unit's data, and return the member and the system's resulting
+    mandate.
+    """
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
     mandate, happened = domain.set_reading(
@@ -101,7 +103,7 @@ async def set_reading(
 async def revoke_representative(
     tx: Transaction, member_id: str, by: Actor, mandate_id: str, evidence: str, expected: Expected
 ) -> tuple[Member, Mandate]:
-    """End the mandate of a person who has left the unit, for a registrar. The unit and the person are told."""
+    """Revoke, as a registrar, the mandate of a person who has left the unit. The unit and the person are notified."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
     rulebook, revocation = await rulebook_in_force(tx), Revocation(evidence, subject_of(by))
@@ -119,7 +121,7 @@ async def revoke_representative(
 
 
 async def complete_takeover(tx: Transaction, member_id: str, by: Actor, expected: Expected) -> None:
-    """Record that a new legal representative keeps the mandates, addresses and webhooks that it has not ended."""
+    """Record that a new legal representative has reviewed and keeps the remaining mandates, addresses and webhooks."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
     take_over(member, subject_of(by), tx.now)
@@ -127,7 +129,7 @@ async def complete_takeover(tx: Transaction, member_id: str, by: Actor, expected
 
 
 def mandate_of(member: Member, mandate_id: str) -> Mandate:
-    """The mandate of the member with this id. Raises MandateUnknown."""
+    """Return the member's mandate with this id. Raises ``MandateUnknown``."""
     for mandate in member.mandates:
         if mandate.id == mandate_id:
             return mandate
@@ -138,17 +140,18 @@ CODE_BYTES = 17
 CODE_GROUP = 7
 
 IssuedCode = tuple[ClaimCode, str]
-"""A claim code and its text. Only the digest of the text is stored."""
+"""A claim code record and the plain-text code. Only the hash of the plain text is stored."""
 
 
 async def issue_claim_code(
     tx: Transaction, member_id: str, registrar: Subject, lifetime: timedelta, reasons: str | None
 ) -> IssuedCode:
-    """Issue a one-time code for the future legal representative of a member. It replaces earlier codes.
+    """Issue a one-time code for a member's future legal representative, replacing any earlier codes.
 
-    If the member has a representative who can act for it, ``reasons`` are required, and the member is notified at once.
+    If the member already has a representative who can act for it, ``reasons`` are required and the member is notified
+    immediately.
     """
-    await lock_register(tx)  # so that no code of this member is redeemed meanwhile
+    await lock_register(tx)  # Prevent this member's codes from being redeemed concurrently.
     member = await members.lock_member(tx, member_id)
     member.running(tx.now)
     if is_represented(member, tx.now):
@@ -170,10 +173,11 @@ async def issue_claim_codes(
     also_again: bool = True,
     ends_earlier: bool = False,
 ) -> list[tuple[UnrepresentedMember, IssuedCode]]:
-    """Issue a code for each member, or each of one import, for which no one can act.
+    """Issue a claim code for each member without a representative, optionally limited to one import.
 
-    ``also_again``: also for members that have a valid code. It stays valid, unless the new one ``ends_earlier`` codes. Returns
-    the particulars of each member, and its code. Raises NotFound and AllRepresented.
+    With ``also_again``, members that still have a valid code are included, and that code remains valid. With
+    ``ends_earlier``, they are included and their earlier codes are invalidated. Returns each member's details with its
+    code. Raises ``NotFound`` or ``AllRepresented``.
     """
     if import_id is not None:
         await store.get_import(tx, import_id)
@@ -197,10 +201,11 @@ async def name_representatives(
     lifetime: timedelta,
     named: Mapping[str, Subject | None],
 ) -> None:
-    """Save the legal representatives that an import names, until a second registrar releases them.
+    """Store the legal representatives named in a member import, pending a second registrar's approval.
 
-    ``registrar``: who requested the import. ``named``: the people by member id. They replace those of an earlier list. Members that have a
-    representative are left out. The batch can be released after ``claim_codes.open_batch``.
+    ``registrar`` requested the import. ``named`` maps member ids to people, who replace those named by an earlier
+    import. Members that already have a representative are skipped. The batch can be approved after
+    ``store.finalize_batch`` has been called.
     """
     await members.supersede(tx, list(named), only_named=True)
     known = await members.get_members(tx, list(named))
@@ -225,9 +230,9 @@ async def name_representatives(
 
 
 async def release_claim_codes(tx: Transaction, batch_id: str, registrar: Subject) -> None:
-    """Let the codes of a batch be used, and appoint the people whom a list names.
+    """Approve a batch of claim codes for use, and appoint the people whom an import named in that batch.
 
-    The releasing registrar must be another one than the issuer, and hold no mandate of these units.
+    The approving registrar must not be the issuer, and must not hold a mandate from any of the units.
     """
     register = await lock_register(tx)
     issued_by, released_by = await store.get_batch_officers(tx, batch_id)
@@ -256,9 +261,13 @@ async def _appoint_named(
 async def invite_representative(
     tx: Transaction, member_id: str, by: Subject, appointment: Appointment, lifetime: timedelta
 ) -> IssuedCode:
-    """Offer a mandate to the person who redeems the code. The subject of ``appointment`` stands for that person."""
+    """Create an invitation code that gives a mandate to the person who redeems it.
+
+    The subject of ``appointment`` is a placeholder for that person.
+    """
     member = await members.lock_member(tx, member_id)
-    member.appoint("rep_trial", appointment, tx.now, by)  # refuses what could not be accepted
+    # Dry run, to reject an invitation that could never be accepted.
+    member.appoint("rep_trial", appointment, tx.now, by)
     id, text = new_id("inv"), _new_code()
     code = ClaimCode(
         id,
@@ -279,12 +288,14 @@ async def invite_representative(
 async def claim_membership(
     tx: Transaction, code: str, claimer: Subject, name: str | None
 ) -> tuple[Member, Mandate]:
-    """Redeem a code: the claimer gets the mandate of the invitation, or becomes the legal representative of the member.
+    """Redeem a one-time code, giving ``claimer`` the invitation's mandate or making them the legal representative.
 
-    ``name`` defaults to the one in the invitation, or to that of the legal representative on the register, if it names one.
+    ``name`` defaults to the name in the invitation, or to the legal representative's name in the register if there is
+    one.
     """
     digest = digest_of(code)
-    await store.find_code(tx, digest)  # before the lock, so that guesses do not hold it
+    # Check before locking the register, so that guessed codes never hold the lock.
+    await store.find_code(tx, digest)
     register = await lock_register(tx)
     claimed = await store.find_code(tx, digest, lock=True)
     claimed.redeem(claimer, tx.now)
@@ -323,10 +334,10 @@ async def _issue(
     subjects: Mapping[str, Subject | None] = MappingProxyType({}),
     batch_id: str | None = None,
 ) -> list[IssuedCode]:
-    """Issue codes that are released together. The rulebook says whether a second registrar must do it.
+    """Create and store a batch of claim codes, pending a second registrar's approval if the rulebook requires it.
 
-    ``addressees``: the names of the legal representatives, by member id. ``subjects``: their accounts, if they are known.
-    ``batch_id``: None for a new batch.
+    ``addressees`` maps member ids to the names of the legal representatives, and ``subjects`` to their accounts where
+    known. If ``batch_id`` is None, a new batch is started.
     """
     needs_release = (await rulebook_in_force(tx)).has_four_eyes
     ids = [new_id("clm") for _ in addressees]
@@ -352,13 +363,15 @@ async def _issue(
 
 
 def _new_code() -> str:
-    """136 random bits, in base32 and in groups."""
+    """Generate a code of 136 random bits, encoded in base32 and split into groups by dashes."""
     text = base64.b32encode(secrets.token_bytes(CODE_BYTES)).decode().rstrip("=")
     return "-".join(text[i : i + CODE_GROUP] for i in range(0, len(text), CODE_GROUP))
 
 
 async def publish_expiries(tx: Transaction) -> int:
-    """Announce the ends of mandates that are near or have come. Returns the number of mandates that were looked at."""
+    """Publish events for mandates that will expire soon or have just expired, and return the number of mandates
+    checked.
+    """
     due = await store.take_due(tx)
     known = await members.get_members(tx, [row.member_id for row in due]) if due else {}
     for row in due:

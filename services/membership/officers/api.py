@@ -1,4 +1,7 @@
-"""``/v1/officers``: who works for the organ. Two people decide it (house rule ``organ.four_eyes``)."""
+"""Routes under ``/v1/officers`` for managing the association's staff.
+
+Changes need two-person approval (house rule ``organ.four_eyes``).
+"""
 
 from collections.abc import Sequence
 from hashlib import sha256
@@ -40,7 +43,9 @@ OfficerId = Annotated[str, id_path("ofc")]
 GivenRole = Literal[
     "registrar", "secretary", "case_officer", "mediator", "ballot_officer", "operator"
 ]
-Account = Annotated[Sub, Field(description="The e-mail address, or `sub` at your own provider.")]
+Account = Annotated[
+    Sub, Field(description="The e-mail address, or the `sub` at your own identity provider.")
+]
 
 router = APIRouter(prefix="/v1/officers", tags=["Officers"], route_class=ServiceRoute)
 
@@ -48,19 +53,23 @@ router = APIRouter(prefix="/v1/officers", tags=["Officers"], route_class=Service
 class _WithOffice(Body):
     roles: Annotated[
         list[GivenRole],
-        Field(default_factory=list, max_length=6, description="None with your own provider."),
+        Field(
+            default_factory=list,
+            max_length=6,
+            description="The officer's roles. Leave empty if you use your own identity provider.",
+        ),
     ]
     only_case: Annotated[
         str | None,
         Field(
             pattern=id_pattern("cas"),
             max_length=64,
-            description="The one case of a person from outside.",
+            description="For an external person, the id of the only case that they may access.",
         ),
     ] = None
 
     def office(self) -> Office:
-        """Both fields."""
+        """Return the requested assignment as a tuple of (roles, ``only_case``)."""
         return [Role(one) for one in self.roles], self.only_case
 
 
@@ -70,7 +79,7 @@ class _Person(Body):
 
 
 class AppointOfficer(_WithOffice, _Person):
-    """An officer, or a person from outside who decides or reviews one case."""
+    """A new officer (staff member), or an external person who decides or reviews a single case."""
 
     model_config = sent(
         {"name": "李敏", "account": "li@association.example", "roles": ["registrar"]}
@@ -83,46 +92,60 @@ class _OtherPerson(Body):
 
 
 class ChangeOfficer(_WithOffice, _OtherPerson):
-    """Leave out what stays. `roles` and `only_case` are replaced together."""
+    """Changes to an officer. Omit the fields that should not change. `roles` and `only_case` are replaced together."""
 
     model_config = sent({"account": "li.min@association.example"})
 
 
 class OfficerOut(View):
-    """A person who works for the organ, or did so."""
+    """A current or former staff member of the association."""
 
     id: str
     object: Literal["officer"] = "officer"
     url: str
     status: Annotated[
         Literal["in_office", "for_one_case", "left"],
-        Field(description="`for_one_case` also after that case, which only its service knows."),
+        Field(
+            description="The status remains `for_one_case` after that case has ended, because only the cases service knows the state of the case."
+        ),
     ]
     name: str
-    sub: Annotated[str, Field(description="In tokens. It stays if the account changes.")]
+    sub: Annotated[
+        str,
+        Field(
+            description="The officer's `sub` in tokens. It stays the same if the account changes."
+        ),
+    ]
     account: str
     roles: Annotated[
         Sequence[Literal[GivenRole, "authority"]] | None,
-        Field(description="Null if they come from your own provider."),
+        Field(
+            description="The officer's roles. Null if they come from your own identity provider."
+        ),
     ]
     only_case: str | None
     set_as: Annotated[str | None, Field(description="The person's entry in `GONGYUE_OFFICERS`.")]
-    departures: Annotated[int, Field(description="How often the person has left office.")]
+    departures: Annotated[int, Field(description="The number of times the person has left office.")]
     allowed_actions: Sequence[str]
 
 
 class OfficerNameOut(View):
-    """`digest`: the SHA-256 of the `sub` of an officer, so that only those who know an account learn whose it is."""
+    """An officer's name. `digest` is the SHA-256 hash of the officer's `sub`, so only callers who already know an
+    account can learn whose it is.
+    """
 
     digest: str
     name: str
     has_left: Annotated[
-        bool, Field(description="Show this to an officer who confirms what this one has entered.")
+        bool,
+        Field(
+            description="Whether the officer has left. Show this to an officer who is about to approve this officer's request."
+        ),
     ]
 
 
 class OfficerNamesOut(View):
-    """The names that stand for accounts."""
+    """The names of officers, for display in place of their accounts."""
 
     items: Sequence[OfficerNameOut]
 
@@ -155,13 +178,19 @@ def _shown(ctx: CurrentContext, one: Officer) -> OfficerOut:
 
 
 class ReportCode(Body):
-    """What you do. It has no code: only sign-in knows them."""
+    """The two-factor authentication (2FA) action to report. It contains no codes, which only the sign-in service
+    knows.
+    """
 
     model_config = sent({"what": "printed"})
 
     what: CodeUse
     officer_id: Annotated[
-        str | None, Field(pattern=id_pattern("ofc"), description="With `given`: the colleague.")
+        str | None,
+        Field(
+            pattern=id_pattern("ofc"),
+            description="The colleague who receives the code, if `what` is `given`.",
+        ),
     ] = None
 
 
@@ -169,23 +198,28 @@ class ReportCode(Body):
     "/self/codes",
     dependencies=[Depends(SIGNED_IN), Depends(Quota(per_hour=20))],
     status_code=204,
-    summary="Tell all officers of a code or a new phone",
+    summary="Notify all officers of a 2FA change",
 )
 @declares(NotFound)
 async def report_officer_code(body: ReportCode, ctx: CurrentContext) -> None:
-    """Sign-in by e-mail calls this in your name before it shows codes or takes a new phone. 404 if you are no officer."""
+    """Notifies all officers that you are printing recovery codes, giving a colleague a setup code, or setting up a new
+    authenticator app.
+
+    E-mail sign-in calls this on your behalf before it shows codes or accepts a new authenticator app. Returns 404 if
+    you are not an officer.
+    """
     await report_code(ctx.tx, ctx.own_subject, body.what, body.officer_id)
 
 
-@router.get("", dependencies=READ, summary="List the officers")
+@router.get("", dependencies=READ, summary="List officers")
 async def list_officers(ctx: CurrentContext, pager: CurrentPager) -> Page[OfficerOut]:
-    """Also those who have left."""
+    """Lists the association's officers (staff members), including those who have left."""
     return await pager.page(ctx.db, ALL, lambda row: _listed(ctx, officer_in(row)))
 
 
-@router.get("/names", dependencies=[Depends(SIGNED_IN)], summary="The names of officers")
+@router.get("/names", dependencies=[Depends(SIGNED_IN)], summary="List the names of officers")
 async def list_officer_names(ctx: CurrentContext) -> OfficerNamesOut:
-    """For pages that show who did something. An officer without a name is left out."""
+    """Lists officers' names, for pages that show who performed an action. Officers without a name are omitted."""
     return OfficerNamesOut(
         items=[
             OfficerNameOut(
@@ -199,10 +233,13 @@ async def list_officer_names(ctx: CurrentContext) -> OfficerNamesOut:
     )
 
 
-@router.get("/self", dependencies=[Depends(SIGNED_IN)], summary="Your own entry as an officer")
+@router.get("/self", dependencies=[Depends(SIGNED_IN)], summary="Get your own officer record")
 @declares(NotFound)
 async def read_own_office(ctx: CurrentContext) -> OfficerOut:
-    """404 if you never were an officer. Sign-in by e-mail asks this, and puts `sub` and `roles` into the token."""
+    """Returns the caller's officer record, or 404 if the caller has never been an officer.
+
+    E-mail sign-in calls this to put `sub` and `roles` into the token.
+    """
     own = ctx.own_subject
     for one in await read_officers(ctx.db):
         if own.issuer == one.subject.issuer and own.sub in one.accounts:
@@ -210,9 +247,9 @@ async def read_own_office(ctx: CurrentContext) -> OfficerOut:
     raise NotFound
 
 
-@router.get("/{officer_id}", dependencies=READ, summary="Read an officer")
+@router.get("/{officer_id}", dependencies=READ, summary="Get an officer")
 async def read_officer(officer_id: OfficerId, ctx: CurrentContext) -> OfficerOut:
-    """Name, account and roles."""
+    """Returns an officer's name, account and roles."""
     return _shown(ctx, officer_among(await read_officers(ctx.db), officer_id))
 
 
@@ -234,16 +271,17 @@ async def read_officer(officer_id: OfficerId, ctx: CurrentContext) -> OfficerOut
     approval=True,
 )
 async def appoint_officer(body: AppointOfficer, ctx: CurrentContext) -> OfficerOut:
-    """Another secretary or registrar must agree. With a case and no role, the person sees only this case.
+    """Appoints an officer (staff member). A second secretary or registrar must approve. A person appointed with a case
+    and no role sees only that case.
 
-    With your own provider, this gives an account a name, or a case.
+    If you use your own identity provider, this assigns a name or a case to an account.
     """
     made = await _staffing(ctx).appoint(_subject(ctx, body.account), body.name, body.office())
     return ctx.created(_shown(ctx, made))
 
 
 @router.patch(
-    "/{officer_id}", dependencies=DECIDE, summary="Change an officer", responses=PENDING_APPROVAL
+    "/{officer_id}", dependencies=DECIDE, summary="Update an officer", responses=PENDING_APPROVAL
 )
 @declares(
     AccountTaken, KeptInSettings, LastOfficer, NoOffice, NotAnAddress, etag=True, approval=True
@@ -251,7 +289,11 @@ async def appoint_officer(body: AppointOfficer, ctx: CurrentContext) -> OfficerO
 async def change_officer(
     officer_id: OfficerId, body: ChangeOfficer, expected: RequiredIfMatch, ctx: CurrentContext
 ) -> OfficerOut:
-    """Another secretary or registrar must agree, unless only the name changes. With a new address, the person keeps all cases."""
+    """Changes an officer's name, account, roles or case. A second secretary or registrar must approve, unless only the
+    name changes.
+
+    An officer whose address changes keeps all their cases.
+    """
     account = _subject(ctx, body.account).sub if body.account else None
     office = body.office() if body.model_fields_set & {"roles", "only_case"} else None
     changed = await _staffing(ctx).change(officer_id, body.name, account, office, expected)
@@ -261,10 +303,12 @@ async def change_officer(
 @router.post(
     "/{officer_id}/dismissal",
     dependencies=DECIDE,
-    summary="Let an officer go",
+    summary="Dismiss an officer",
     responses=PENDING_APPROVAL,
 )
 @declares(KeptInSettings, LastOfficer, etag=True, approval=True)
 async def dismiss_officer(officer_id: OfficerId, ctx: CurrentContext) -> OfficerOut:
-    """When another secretary or registrar agrees, the officer is out within seconds, also with a token that is still valid."""
+    """Removes an officer from office. Once a second secretary or registrar approves, the officer loses access within
+    seconds, even with an unexpired token.
+    """
     return _shown(ctx, await _staffing(ctx).dismiss(officer_id))

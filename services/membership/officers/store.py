@@ -1,4 +1,4 @@
-"""Officers, in the table that all services have."""
+"""SQL queries for the ``officers`` table, which exists in every service."""
 
 from typing import Any
 
@@ -14,27 +14,26 @@ ALL = paginated(select(officers), officers.c.id)
 
 
 def officer_in(row: Any) -> Officer:
-    """The officer in a row."""
+    """Convert a database row to an ``Officer``."""
     return from_row(Officer, row, roles=None if row.roles is None else frozenset(row.roles))
 
 
 async def read_officers(db: Reader) -> list[Officer]:
-    """All officers, also those who have left. They are few."""
+    """Return all officers, including those who have left. The list is small enough to load at once."""
     return [officer_in(row) for row in await db.rows(ALL)]
 
 
 async def lock_officers(tx: Transaction) -> list[Officer]:
-    """The same. Others who change officers wait for this transaction."""
+    """Return all officers, and block concurrent changes to officers until the transaction ends."""
     await tx.run("SELECT pg_advisory_xact_lock(hashtext('officers'))")
     return await read_officers(tx)
 
 
 async def save_officer(tx: Transaction, officer: Officer) -> None:
-    """Store an officer."""
     roles = None if officer.roles is None else sorted(officer.roles)
     await tx.save(officers, to_row(officers, officer, roles=roles))
 
 
 async def has_members(db: Reader) -> bool:
-    """Whether any unit is or was a member."""
+    """Check whether the register has any current or former member."""
     return bool(await db.value("SELECT EXISTS (SELECT FROM members)"))

@@ -1,4 +1,7 @@
-"""Appoint officers, change their entries, and let them go. Two people decide; the settings decide alone."""
+"""Use cases for appointing, changing and dismissing officers.
+
+Changes made by officers need two-person approval. Changes from the server settings apply directly.
+"""
 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
@@ -24,19 +27,22 @@ from shared.kernel.text import Text
 from shared.kernel.versions import Expected
 
 Office = tuple[Collection[Role], str | None]
-"""Roles, and the case of a person from outside."""
+"""An officer's assignment: a tuple of the roles and, for an external person, the id of their only case."""
 
 
 @dataclass(frozen=True, slots=True)
 class Staffing:
-    """What the officer ``by`` does about officers. ``by_mail``: False if roles come from the association's own provider."""
+    """Appoints, changes and dismisses officers on behalf of the officer ``by``.
+
+    ``by_mail`` is False if roles come from the association's own identity provider.
+    """
 
     tx: Transaction
     by: Actor
     by_mail: bool
 
     async def appoint(self, subject: Subject, name: str, office: Office) -> Officer:
-        """Make a person an officer. Who has been one keeps the same record."""
+        """Appoint a person as an officer. A former officer's existing record is reused."""
         known = await lock_officers(self.tx)
         new = Officer(id=new_id("ofc"), subject=subject, name="", account=subject.sub)
         before = next((one for one in known if one.account == subject.sub), new)
@@ -53,7 +59,7 @@ class Staffing:
         office: Office | None,
         expected: Expected,
     ) -> Officer:
-        """Give an officer another name, account or office. What is None stays."""
+        """Change an officer's name, account or assignment. Arguments that are None leave the value unchanged."""
         known = await lock_officers(self.tx)
         before = officer_among(known, officer_id)
         expected.check(before.version)
@@ -63,7 +69,10 @@ class Staffing:
         return await self._decide(before, after, known, title)
 
     async def dismiss(self, officer_id: str) -> Officer:
-        """End all that an officer can do. Roles at the association's own provider end there."""
+        """Remove an officer's roles and case assignment.
+
+        Roles that come from the association's own identity provider must be removed at that provider.
+        """
         known = await lock_officers(self.tx)
         before = officer_among(known, officer_id)
         roles = None if before.roles is None else frozenset[Role]()
@@ -79,9 +88,11 @@ class Staffing:
     async def _decide(
         self, before: Officer, after: Officer, known: Sequence[Officer], title: Text
     ) -> Officer:
-        """If nobody else could agree, it is slow and public.
+        """Validate and save a change to an officer, requiring a second officer's approval where needed.
 
-        A name gives no rights, so one officer enters it. Until there is a member, one officer sets everything up.
+        If no other officer can approve, all members are notified and the author can approve after a waiting period. A
+        name change needs no approval, because a name grants no permissions. No approval is needed before the first
+        member exists either, so that one officer can do the initial setup.
         """
         others = [one for one in known if one.id != after.id]
         check_change(before, after, others, by_mail=self.by_mail)
@@ -99,7 +110,7 @@ class Staffing:
 
 
 async def follow_settings(tx: Transaction, named: Named, issuer: Issuer) -> None:
-    """Enter what has changed in ``GONGYUE_OFFICERS`` since it was read last."""
+    """Update the officer records with the changes made to ``GONGYUE_OFFICERS`` since it was last read."""
     known = await lock_officers(tx)
     taken = {account for one in known for account in one.accounts}
     new = [
@@ -113,7 +124,7 @@ async def follow_settings(tx: Transaction, named: Named, issuer: Issuer) -> None
 
 
 def officer_among(known: Sequence[Officer], officer_id: str) -> Officer:
-    """The officer with this id. Raises NotFound."""
+    """Return the officer with this id from ``known``. Raises ``NotFound``."""
     for one in known:
         if one.id == officer_id:
             return one
@@ -121,7 +132,10 @@ def officer_among(known: Sequence[Officer], officer_id: str) -> Officer:
 
 
 def _changes(before: Officer, after: Officer) -> tuple[Change, ...]:
-    """What the second officer agrees to. The account is always shown, because one officer can enter any name."""
+    """Return the field changes to show to the approving officer.
+
+    The account is always included, because a single officer can enter any name.
+    """
     old, new = (
         {
             "name": one.name or None,
@@ -166,7 +180,12 @@ async def _enter(
 async def report_code(
     tx: Transaction, by: Subject, what: CodeUse, colleague_id: str | None
 ) -> None:
-    """Raises NotFound unless both are in office. A person from outside has no colleagues."""
+    """Publish an event that the officer ``by`` printed recovery codes, gave a colleague a 2FA setup code, or set up a
+    new authenticator app.
+
+    Raises ``NotFound`` unless the officer and any colleague are both in office. An external person cannot give codes to
+    colleagues.
+    """
     in_office = [one for one in await read_officers(tx) if one.is_in_office]
     own = next((one for one in in_office if one.subject == by), None)
     if own is None:

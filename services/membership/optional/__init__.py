@@ -1,1 +1,1 @@
-"""What an association can do without. Only ``service.py`` imports it."""
+"""Optional features that not every association needs. Only ``service.py`` imports this package."""

@@ -1,4 +1,4 @@
-"""Claim codes: how a member gets a legal representative from outside."""
+"""Routes for claim codes, the one-time codes that registrars issue to give a member its legal representative."""
 
 from typing import Annotated, Any
 
@@ -62,7 +62,10 @@ COLUMNS = (
     *("last_day", "legal_name_en", "contact_email", "contact_phone", "page"),
     *OF_UNIT,
 )
-"""``last_day`` is for people. ``page``: where they enter the code."""
+"""The columns of the claim code CSV file.
+
+``last_day`` is the last valid date, for human readers. ``page`` is the URL at which the code is entered.
+"""
 CODES_RESPONSE: dict[int | str, Any] = {201: {"content": {CSV: {"schema": {"type": "string"}}}}}
 
 
@@ -70,16 +73,20 @@ CODES_RESPONSE: dict[int | str, Any] = {201: {"content": {CSV: {"schema": {"type
     "/members/{member_id}/claim-code",
     dependencies=[Depends(REGISTRAR_OF_PUBLIC)],
     status_code=201,
-    summary="Issue a claim code",
+    summary="Issue a claim code for a member's legal representative",
 )
 @declares(NotFound, NotMember, Outdated, ReasonsMissing)
 async def issue_claim_code(
     member_id: MemberId, ctx: CurrentMandatesContext, body: IssueClaimCode | None = None
 ) -> ClaimCodeOut:
-    """The code is shown once and works once, after a second registrar has released it (house rule `organ.four_eyes`).
+    """Issues a one-time code that makes its holder the member's legal representative.
 
-    If the member has a representative who can act for it, reasons are required, and the member gets a notice at once. The
-    code stops working if the register gets another legal representative, so enter a new name first.
+    The code is shown only once. It works only after a second registrar has approved (released) it (house rule
+    `organ.four_eyes`).
+
+    If the member already has a representative who can act for it, reasons are required and the member receives a notice
+    immediately. The code stops working if the legal representative in the register changes, so record a new name before
+    issuing the code.
     """
     lifetime, reasons = ctx.settings.claim_code_lifetime, body.reasons if body else None
     issued, code = await usecases.issue_claim_code(
@@ -94,15 +101,16 @@ async def issue_claim_code(
     "/imports/{import_id}/claim-codes",
     dependencies=[Depends(REGISTRAR)],
     status_code=201,
-    summary="Issue claim codes for an import",
+    summary="Issue claim codes for the members of an import",
     response_class=Response,
     responses=CODES_RESPONSE,
 )
 @declares(AllRepresented, Outdated, location=True)
 async def issue_claim_codes(import_id: ImportId, ctx: CurrentMandatesContext) -> Response:
-    """A CSV file with a code for each member of the list for which no one can act yet. Earlier codes stay valid.
+    """Returns a CSV file with a new claim code for each member of the import that has no representative yet. Earlier
+    codes remain valid.
 
-    A second registrar releases all at once.
+    A second registrar approves (releases) the whole batch at once.
     """
     return await _issue(ctx, import_id=import_id)
 
@@ -117,37 +125,46 @@ async def issue_claim_codes(import_id: ImportId, ctx: CurrentMandatesContext) ->
 )
 @declares(AllRepresented, Outdated, location=True)
 async def issue_missing_claim_codes(body: IssueClaimCodes, ctx: CurrentMandatesContext) -> Response:
-    """A CSV file with a code for each member for which no one can act yet. Earlier codes stay valid, unless you end them.
+    """Returns a CSV file with a new claim code for each member that has no representative yet. Earlier codes remain
+    valid unless `ends_earlier` is true.
 
-    A second registrar releases all at once.
+    A second registrar approves (releases) the whole batch at once.
     """
     return await _issue(ctx, also_again=body.also_again, ends_earlier=body.ends_earlier)
 
 
-@router.get("/claim-codes", dependencies=[Depends(REGISTRAR)], summary="Issued claim codes")
+@router.get(
+    "/claim-codes", dependencies=[Depends(REGISTRAR)], summary="List batches of issued claim codes"
+)
 async def list_claim_codes(ctx: CurrentMandatesContext, pager: CurrentPager) -> Page[ClaimCodesOut]:
-    """Latest first, without the codes themselves. Codes that were issued together are one item."""
+    """Lists the batches of claim codes, newest first. Each item stands for codes that were issued together. The codes
+    themselves are not included.
+    """
     own = await _concerning(ctx)
     return await pager.page(ctx.db, store.BATCHES, lambda row: _batch(row, ctx, own))
 
 
 @router.get(
-    "/claim-codes/{batch_id}", dependencies=[Depends(REGISTRAR)], summary="One issue of claim codes"
+    "/claim-codes/{batch_id}",
+    dependencies=[Depends(REGISTRAR)],
+    summary="Get a batch of claim codes",
 )
 async def read_claim_codes(batch_id: BatchId, ctx: CurrentMandatesContext) -> ClaimCodesOut:
-    """Who issued and released the codes, and why."""
+    """Returns who issued and approved a batch of claim codes, and the reasons for issuing it."""
     return _batch(await store.get_batch(ctx.db, batch_id), ctx, await _concerning(ctx))
 
 
 @router.get(
     "/claim-codes/{batch_id}/addresses",
     dependencies=[Depends(REGISTRAR)],
-    summary="Whom a release appoints",
+    summary="List the people appointed by a claim code batch",
 )
 async def list_named_representatives(
     batch_id: BatchId, ctx: CurrentMandatesContext, pager: CurrentPager
 ) -> Page[NamedRepresentativeOut]:
-    """The people whom a list of members names by e-mail address."""
+    """Lists the people whom a member import named by e-mail address. They become legal representatives when the batch
+    is approved (released).
+    """
     await store.get_batch(ctx.db, batch_id)
     return await pager.page(ctx.db, store.NAMED, _named, batch_id=batch_id, day=None)
 
@@ -155,7 +172,7 @@ async def list_named_representatives(
 @router.post(
     "/claim-codes/{batch_id}/release",
     dependencies=[Depends(REGISTRAR)],
-    summary="Release claim codes",
+    summary="Approve a batch of claim codes",
 )
 @declares(
     AlreadyReleased,
@@ -168,9 +185,11 @@ async def list_named_representatives(
     SubjectHasMandate,
 )
 async def release_claim_codes(batch_id: BatchId, ctx: CurrentMandatesContext) -> ClaimCodesOut:
-    """Another registrar than the issuer agrees. The codes can be used from now on.
+    """Approves (releases) a batch of claim codes so that they can be redeemed. The caller must not be the registrar who
+    issued them.
 
-    Whom a list of members names by e-mail address becomes the legal representative at once. `not_appointed` says who did not, and why.
+    People whom a member import named by e-mail address become legal representatives immediately. `not_appointed` lists
+    those who could not be appointed, with the reasons.
     """
     await usecases.release_claim_codes(ctx.tx, batch_id, ctx.own_subject)
     return await read_claim_codes(batch_id, ctx)
@@ -198,7 +217,9 @@ async def release_claim_codes(batch_id: BatchId, ctx: CurrentMandatesContext) ->
     location=True,
 )
 async def claim_membership(body: Claim, ctx: CurrentMandatesContext) -> RepresentativeOut:
-    """The caller becomes a representative of the member: with a registrar's code, its legal representative."""
+    """Redeems a one-time code and makes the caller a representative of the member. A code issued by a registrar makes
+    the caller the legal representative.
+    """
     member, mandate = await usecases.claim_membership(ctx.tx, body.code, ctx.own_subject, body.name)
     return ctx.representative(member, mandate, created=True)
 
@@ -237,7 +258,7 @@ def _named(row: Row[Any]) -> NamedRepresentativeOut:
 
 
 async def _concerning(ctx: MandatesContext) -> frozenset[str]:
-    """The batches in which the registrar has an interest."""
+    """Return the ids of the claim code batches in which the calling registrar has a conflict of interest."""
     await ctx.read_rules()
     return (
         await second_registrar.batches_about(ctx.db, list(ctx.interests))

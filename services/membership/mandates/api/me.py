@@ -1,4 +1,4 @@
-"""``/v1/me``: who the caller is, and what it may do."""
+"""The ``/v1/me`` route, which returns the caller's identity and permissions."""
 
 from collections.abc import Sequence
 from typing import Annotated, Any, Literal
@@ -21,19 +21,27 @@ _UNIT: dict[str, Any] = {**MANDATE, "may_read": sorted(Scope), "may_do": sorted(
 
 
 class OwnMandateOut(MandateOut):
-    """A unit that you represent, and what you may do for it. A former member keeps these rights only for a term."""
+    """A unit that you represent, and your permissions for it. For a former member, these permissions last only for a
+    limited period.
+    """
 
     model_config = shown(_UNIT)
 
-    may_read: Annotated[Sequence[Scope], Field(description="The scopes in which you can read.")]
+    may_read: Annotated[
+        Sequence[Scope], Field(description="The scopes in which you have read access.")
+    ]
     may_do: Annotated[
         Sequence[Scope],
-        Field(description="The scopes in which you can act. None while you have a role."),
+        Field(
+            description="The scopes in which you can act for the unit. Empty while you have an officer role."
+        ),
     ]
 
 
 class MeOut(View):
-    """The caller. `x-access` of an operation names the role or the scope that it needs."""
+    """The caller's identity, roles and mandates. Each operation's `x-access` states the role or scope that it
+    requires.
+    """
 
     model_config = shown(
         {"object": "me", "subject": {**SUBJECT}, "name": "张磊", "roles": [], "mandates": [_UNIT]}
@@ -42,15 +50,21 @@ class MeOut(View):
     object: Literal["me"] = "me"
     subject: SubjectOut
     name: Annotated[
-        str | None, Field(description="As an officer, else in your latest mandate. Null: neither.")
+        str | None,
+        Field(
+            description="Your name as an officer, or else the name in your latest mandate. Null if you have neither."
+        ),
     ]
     roles: Annotated[Sequence[Role], Field(description="Your roles as an officer.")]
     mandates: Sequence[OwnMandateOut]
 
 
-@router.get("", dependencies=[Depends(SIGNED_IN)], summary="Who you are, and what you may do")
+@router.get("", dependencies=[Depends(SIGNED_IN)], summary="Get your identity and permissions")
 async def read_me(ctx: CurrentContext) -> MeOut:
-    """For the first page of a portal. What you can do with one object now is in its `allowed_actions`."""
+    """Returns your name, officer roles and mandates, for example for a portal's home page.
+
+    The actions that you can currently take on a specific object are listed in that object's `allowed_actions`.
+    """
     me = ctx.own_subject
     held = await ctx.db.rows(store.MANDATES_HELD, subject=me, day=None)
     in_office = await ctx.db.value(

@@ -1,4 +1,4 @@
-"""Certificates of membership: a unit shows others that it is, or was, a member.
+"""Membership certificates, with which a unit proves to third parties that it is or was a member.
 
-Anybody can check one against the public log, without asking the association.
+Anyone can verify a certificate against the public log without contacting the association.
 """

@@ -5,7 +5,7 @@ from shared.kernel.text import Text
 
 
 class NeverLeft(Conflict):
-    """No membership of this unit has ended. It can get a certificate of its present one."""
+    """This unit has no past membership. A certificate of its current membership can be issued instead."""
 
     zh = "该单位没有已经终止的成员资格，可以出具现在的成员资格证明。"
-    title = Text("没有已经终止的成员资格", "No membership has ended")
+    title = Text("没有已经终止的成员资格", "No past membership")
