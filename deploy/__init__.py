@@ -1,1 +1,1 @@
-"""Runs the suite: in one process, or in containers behind a gateway."""
+"""The ``gongyue`` command and the code that runs the services, in one process or in containers behind a gateway."""

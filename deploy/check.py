@@ -1,4 +1,4 @@
-"""Tries out what a deployment depends on, for ``gongyue check``."""
+"""Health checks of a deployment and its dependencies, for ``gongyue check``."""
 
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
@@ -48,21 +48,22 @@ Check = Callable[[], Awaitable[str]]
 
 
 class Wrong(Exception):
-    """Something answers, but is not as it should be. The message says what to do."""
+    """A component is reachable but misconfigured or unhealthy. The message tells the operator how to fix it."""
 
 
 async def check(
     management: str | None = None, gateway: str | None = None
 ) -> list[tuple[str, bool, str]]:
-    """What was checked, whether it is right, and what was found. All checks run at the same time.
+    """Run all deployment checks concurrently and return a ``(name, passed, message)`` tuple for each.
 
-    ``management``: the URL of RabbitMQ's management API, and ``gateway``: that of the gateway, if they are to be asked, too.
+    ``management`` is the URL of RabbitMQ's management API, and ``gateway`` is the URL of the gateway. The checks that
+    need one of these URLs are skipped if it is not given.
     """
     services, wrong = usable_services()
     checks = {name: check for service in services for name, check in _checks_of(service).items()}
     if services:
         checks["issuer"] = partial(_issuer, services[0], gateway)
-        if services[0].suite.has_broker:  # else all run in one process
+        if services[0].suite.has_broker:  # without a broker, all services run in one process
             checks["broker"] = partial(_broker, services)
         checks["background parts"] = partial(_parts, services)
         checks["events"] = partial(_events, services)
@@ -84,7 +85,7 @@ async def _outcome(check: Check) -> tuple[bool, str]:
         return False, f"no answer within {SECONDS} seconds"
     except (
         Exception
-    ) as error:  # each check calls another system, whose library has its own exceptions
+    ) as error:  # each check uses a different client library, with its own exceptions
         return False, str(error).partition("\n")[0] or type(error).__name__
 
 
@@ -157,7 +158,8 @@ async def _webhook_keys(service: Service, keyring: Keyring) -> str:
 
 async def _issuer(service: Service, gateway: str | None) -> str:
     suite, url = service.suite, service.suite.jwks_url
-    if gateway and suite.signs_in_by_mail and not suite.has_broker:  # it is in the one process
+    # The issuer is in the same process.
+    if gateway and suite.signs_in_by_mail and not suite.has_broker:
         url = f"{gateway.rstrip('/')}{JWKS_PATH}"
     keys = read_keys(await fetch_key_set(url, tls=suite.tls()), ALGORITHMS)
     return f"has {len(keys)} keys at {url}"
@@ -209,7 +211,7 @@ async def _broker_nodes(services: Sequence[Service], management: str) -> str:
 
 
 async def _parts(services: Sequence[Service]) -> str:
-    """Whether the services that run do what is due. A part that keeps failing does not."""
+    """Check that no background task of a running service is overdue. This also detects tasks that fail repeatedly."""
     running = [service for service in services if await _runs(service)]
     if late := [f"{part} of {s.name}" for s in running for part in await _late_parts(s)]:
         raise Wrong(
@@ -220,7 +222,10 @@ async def _parts(services: Sequence[Service]) -> str:
 
 
 async def _events(services: Sequence[Service]) -> str:
-    """Whether an event has had no effect. Nothing retries such an event, so an operator must."""
+    """Check that no incoming event is rejected, dead or unreadable.
+
+    Such events are not retried automatically, so an operator must retry or discard them.
+    """
     found = []
     for service in [service for service in services if await _runs(service)]:
         async with _opened(service) as database:
@@ -253,11 +258,11 @@ async def _late_parts(service: Service) -> list[str]:
 
 
 async def _runs(service: Service) -> bool:
-    """Whether a process of the service is connected to its database."""
+    """Check whether a process of the service is connected to its database."""
     try:
         async with _reader(service) as db:
             return bool(await db.value(_IS_RUNNING, name=application_of(service.name)))
-    except Exception:  # the check of the database says why
+    except Exception:  # the database check reports the cause
         return False
 
 

@@ -1,10 +1,11 @@
-"""The test clock: advances procedure time, by which all deadlines are counted. A year passes in about a minute.
+"""The test clock, which advances procedure time (the time used for all deadlines). A year takes about a minute.
 
-The clock stores its offset in the services' databases, so it works in every topology. It stops at each instant at which a
-timer of any service is due, runs the timers, and waits until all events are published and handled. It needs
-``GONGYUE_TEST_CLOCK`` and running relays and consumers.
+The clock's offset is stored in each service's database, so it works with every deployment topology. The clock stops
+whenever a timer of any service is due, runs the timers, and waits until all events are published and handled. It
+requires ``GONGYUE_TEST_CLOCK``, and the outbox relays and event consumers must be running.
 
-Retries count machine time, which it cannot move. So it shortens their pauses by ``Service.skip_waiting``.
+Retries are scheduled in system time, which the clock cannot change. Their delays are shortened with
+``Service.skip_waiting`` instead.
 """
 
 import asyncio
@@ -33,23 +34,26 @@ _UNSETTLED = text(
     "    WHERE d.datname = current_database() AND l.relation = CAST('incoming_events' AS regclass)"
     "      AND l.mode = 'RowExclusiveLock')"
 )
-"""Counts waiting events, and transactions that write to the event inbox: their rows are not visible before the commit."""
+"""Query that counts unprocessed events, plus open transactions that write to the event inbox.
+
+The transactions are counted because their rows are not visible until they commit.
+"""
 
 
 class ClockRefused(Exception):
-    """The clock cannot be advanced: it is switched off, it would go back, or events remain unhandled."""
+    """The test clock cannot be advanced: it is disabled, the target is in the past, or events remain unhandled."""
 
 
 @dataclass(frozen=True, slots=True)
 class Timed:
-    """A service whose timers the clock runs, with its database."""
+    """A service whose timers are run by the test clock, together with its database."""
 
     service: Service
     database: Database
 
 
 class TestClock:
-    """One clock for all ``timed`` services."""
+    """A test clock that advances procedure time for all the given services together."""
 
     __test__ = False
 
@@ -59,13 +63,13 @@ class TestClock:
         self._timed = timed
 
     async def now(self) -> datetime:
-        """The current procedure time."""
+        """Return the current procedure time (system time plus the test clock's offset)."""
         async with self._timed[0].database.engine.connect() as db:
             now: datetime = (await db.execute(select(func.procedure_now()))).scalar_one()
         return now
 
     async def advance_to(self, target: datetime) -> datetime:
-        """Advance to ``target`` (with time zone). Returns the procedure time afterwards."""
+        """Advance the clock to the timezone-aware ``target``, running due timers on the way. Return the new time."""
         now = await self.now()
         if target <= now:
             raise ClockRefused("the test clock cannot go back")
@@ -111,7 +115,7 @@ class TestClock:
         return step
 
     async def _set(self, instant: datetime) -> None:
-        advance = instant - datetime.now(UTC)  # noqa: TID251 - the offset from machine time
+        advance = instant - datetime.now(UTC)  # noqa: TID251 - the offset is relative to system time
         for part in self._timed:
             async with part.database.engine.begin() as db:
                 await db.execute(SET_ADVANCE, {"advance": advance})
@@ -121,6 +125,7 @@ class TestClock:
             for timer in part.service.procedure_timers():
                 while await timer.run(part.database):
                     pass
-            async with part.database.read() as db:  # the services run in other processes
+            # Wake the services, which run in other processes.
+            async with part.database.read() as db:
                 await db.rows(NOTIFY, topics=list(Topic), sender="")
         await self.settle()

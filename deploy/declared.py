@@ -1,4 +1,4 @@
-"""All services of the suite, with their settings from the environment."""
+"""Builds the definitions of all four services from the settings in the environment."""
 
 from collections.abc import Sequence
 from typing import Any, TypeVar
@@ -23,14 +23,16 @@ DEVELOPMENT = {"environment": "development"}
 
 
 def services() -> Sequence[Service]:
-    """The services, in the order in which they are migrated."""
+    """Return all services, in migration order."""
     return membership(), cases(), amendments(), notifications()
 
 
 def takes_complaints(declared: Sequence[Service]) -> bool:
-    """Whether the pages offer to complain about the association. They must know it without a call, which a log could show.
+    """Check whether the portal should offer the form for complaints about the association.
 
-    The hub's container is not told the environment. It knows the public address, which in production begins with https.
+    The form is hidden in production if the supervising authority's key is not set. The portal must know this without an
+    API call, which could show up in a log. The hub's container does not receive the environment name, so production is
+    recognized by a public URL that starts with ``https:``.
     """
     return not any(
         isinstance(service.settings, CasesSettings)
@@ -41,14 +43,15 @@ def takes_complaints(declared: Sequence[Service]) -> bool:
 
 
 def usable_services() -> tuple[list[Service], list[str]]:
-    """The services, and everything that is wrong with their settings, so that all else can be tried out nevertheless.
+    """Return the services that can be built and the errors in their settings, without raising on invalid settings.
 
-    Services whose settings have a fault that no default can replace are left out.
+    This lets the remaining deployment checks run. A service is omitted if its settings are invalid even after replacing
+    the bad values with defaults.
     """
     usable: list[Service] = []
     wrong: list[str] = []
     suite = _read(SuiteSettings, wrong)
-    if suite is None:  # production refuses them
+    if suite is None:  # the settings are invalid for production
         relaxed = _read(SuiteSettings, [], **DEVELOPMENT)
         if relaxed is None:
             return usable, wrong
@@ -64,16 +67,16 @@ def usable_services() -> tuple[list[Service], list[str]]:
             continue
         try:
             usable.append(declare(settings, suite))
-        except ValueError as refusal:  # production refuses them
+        except ValueError as refusal:  # the settings are invalid for production
             wrong += reasons(refusal)
             usable.append(declare(settings, suite.model_copy(update=DEVELOPMENT)))
     return usable, wrong
 
 
 def _read(kind: type[Settings], wrong: list[str], **given: Any) -> Settings | None:
-    """Settings from the environment, with defaults for wrong values, which are added to ``wrong``.
+    """Load settings from the environment, replacing invalid values with defaults.
 
-    None if the values do not fit together.
+    The validation messages are appended to ``errors``. Return None if the values are inconsistent with each other.
     """
     while True:
         try:

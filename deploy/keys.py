@@ -1,4 +1,7 @@
-"""The keys without which parts of a backup cannot be used. The file does not contain them, only a check of each."""
+"""Checks that the configured keys match a backup, parts of which are unusable without them.
+
+A backup does not contain the keys themselves, only a check value for each.
+"""
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -20,7 +23,11 @@ _SECRETS = sa.text("SELECT endpoint_id, sealed FROM webhook_secrets")
 
 @dataclass(frozen=True, slots=True)
 class Key:
-    """A setting with a key. ``check`` says nothing about a secret. ``fits(check)``: whether the key is that of a check."""
+    """A setting that holds a cryptographic key.
+
+    ``check`` is a check value that identifies the key without revealing a secret. ``fits(check)`` returns whether a
+    stored check value belongs to this key.
+    """
 
     setting: str
     is_set: bool
@@ -29,14 +36,14 @@ class Key:
 
 
 def keys_of(services: Sequence[Service]) -> Iterator[Key]:
-    """The keys that the data of ``services`` need."""
+    """Yield the key settings that the stored data of ``services`` depends on."""
     for service in services:
         settings = service.settings
         if isinstance(settings, CasesSettings):
             sealer = settings.sealer
-            # Both checks are public keys, which the service also publishes.
+            # Both check values are public keys, which the service also publishes.
             authority, receipts = sealer.authority_keys, sealer.receipt_keys
-            if settings.authority_key:  # a deployment can be without it
+            if settings.authority_key:  # this key is optional
                 yield Key("CASES_AUTHORITY_KEY", True, authority[0], authority.__contains__)
             is_set = bool(settings.receipt_key)
             yield Key("CASES_RECEIPT_KEY", is_set, receipts[0], receipts.__contains__)
@@ -47,23 +54,23 @@ def keys_of(services: Sequence[Service]) -> Iterator[Key]:
                 settings.keyring.seal(b"", _ROW).hex(),
                 partial(_opens, settings),
             )
-            if settings.log_seeds:  # another key can go on with the log
+            if settings.log_seeds:  # the log can be continued with a different key
                 yield Key("NOTIFICATIONS_LOG_KEYS", True, "", lambda _: True)
 
 
 def checks_of(services: Sequence[Service]) -> dict[str, str]:
-    """The checks of the keys that are set, by setting."""
+    """Return the check value of each configured key, by setting name."""
     return {key.setting: key.check for key in keys_of(services) if key.is_set}
 
 
 def not_set(checks: Mapping[str, str], services: Sequence[Service]) -> list[str]:
-    """The settings that are empty, although every deployment needs them, or that of ``checks`` had them."""
+    """Return the names of unset key settings that are either always required or listed in a backup's ``checks``."""
     needed = {*checks, *(key.setting for key in keys_of(services))}
     return sorted(needed - checks_of(services).keys())
 
 
 def others_than(checks: Mapping[str, str], services: Sequence[Service]) -> list[str]:
-    """The settings whose keys are not those of ``checks``. Keys that are not set cannot be compared."""
+    """Return the names of settings whose keys do not match a backup's ``checks``. Unset keys are not compared."""
     return [
         key.setting
         for key in keys_of(services)
@@ -76,7 +83,7 @@ def _opens(settings: NotificationsSettings, check: str) -> bool:
 
 
 async def webhook_secrets_without_key(db: Reader, keyring: Keyring) -> tuple[int, int]:
-    """How many stored webhook secrets no key opens, and how many only a former one opens."""
+    """Return two counts of stored webhook secrets: those that no key decrypts, and those that need a previous key."""
     rows = await db.rows(_SECRETS)
     former = keyring.former
     return (
@@ -86,12 +93,12 @@ async def webhook_secrets_without_key(db: Reader, keyring: Keyring) -> tuple[int
 
 
 def refuse_other_webhook_keys(connection: sa.Connection, service: Service) -> None:
-    """Raise ValueError if the keys of notifications open none of its stored webhook secrets."""
+    """Raise ``ValueError`` if webhook secrets are stored and the configured keys decrypt none of them."""
     settings = service.settings
     if isinstance(settings, NotificationsSettings) and settings.webhook_keys:
         rows = connection.execute(_SECRETS).all()
         if rows and not any(settings.keyring.open(row.sealed, row.endpoint_id) for row in rows):
             raise ValueError(
-                f"{WEBHOOK_KEYS} opens none of the stored webhook secrets. Use the value from before the backup."
-                " If it is lost, add --other-keys, and members need new secrets for their webhooks."
+                f"{WEBHOOK_KEYS} cannot decrypt any stored webhook secret. Use the value from before the backup."
+                " If it is lost, add --other-keys; members will then need new secrets for their webhooks."
             )

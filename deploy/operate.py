@@ -1,4 +1,4 @@
-"""The commands that operators run for a deployment."""
+"""Commands for operating a deployment: ``migrate``, ``require-data``, ``topology`` and ``check``."""
 
 import asyncio
 import sys
@@ -17,30 +17,34 @@ Administrator = Annotated[
     str | None,
     typer.Option(
         envvar="GONGYUE_DATABASE_ADMINISTRATOR_URL",
-        help="Administrator's URL of the PostgreSQL server. Creates missing roles and databases, and protects the recorded history.",
+        help="Administrator URL of PostgreSQL. If set, creates missing roles and databases and write-protects the history.",
     ),
 ]
 
 
 @contextmanager
 def _as_administrator(password: str) -> Iterator[None]:
-    """End the command if the block fails. ``password``: the setting in ``.env`` that the server reads only once."""
+    """Exit with an error message and a hint about changed passwords if the block raises.
+
+    ``password`` is the name of the setting in ``.env`` that the database or broker server reads only once.
+    """
     try:
         yield
     except Exception as error:
         reason = str(error).partition("\n")[0] or type(error).__name__
         sys.exit(
-            f"This failed, and can be repeated: {reason}\n"
+            f"The command failed and can be run again: {reason}\n"
             f"If you have changed {password} in .env, run: sh deploy/docker/new-secrets {password}"
         )
 
 
 @commands.command()
 def migrate(administrator: Administrator = None) -> None:
-    """Migrate the database of every service to the newest revision. Reads the URLs from the environment.
+    """Migrate every service's database to the latest revision.
 
-    The services can run meanwhile. If one migration fails, run the command again: it does only what is missing.
-    Databases that a later release has migrated stay as they are, and this release can use them.
+    The database URLs are read from environment variables. The services can keep running during the migration. If a
+    migration fails, run the command again: completed steps are skipped. A database that a later release has migrated is
+    left unchanged, and this release can still use it.
     """
     from deploy.declared import services
     from deploy.docker import databases
@@ -68,7 +72,7 @@ def migrate(administrator: Administrator = None) -> None:
 
 @commands.command(hidden=True)
 def require_data() -> None:
-    """Fail if a database is empty or cannot be read. ``deploy/docker/upgrade`` calls this before it replaces anything."""
+    """Fail if any database is empty or unreadable. ``deploy/docker/upgrade`` calls this before it replaces anything."""
     from deploy.declared import services
     from deploy.docker.databases import why_empty
     from shared.settings import ending_if_refused
@@ -86,13 +90,14 @@ def topology(
         str | None,
         typer.Option(
             envvar="GONGYUE_BROKER_MANAGEMENT_URL",
-            help="URL of RabbitMQ's management API. Also creates a broker user for each service.",
+            help="URL of RabbitMQ's management API. If set, a broker user is also created for each service.",
         ),
     ] = None,
 ) -> None:
-    """Declare the exchanges and queues on RabbitMQ. Run it once for each release, as a user who may configure.
+    """Declare the RabbitMQ exchanges and queues.
 
-    A release can need further rights at the broker.
+    Run this once for each release, as a RabbitMQ user with the configure permission. A new release may need additional
+    broker permissions.
     """
     from deploy.declared import services
     from deploy.docker.broker_users import make_broker_users, vhost_of
@@ -115,17 +120,20 @@ def check(
         str | None,
         typer.Option(
             envvar="GONGYUE_BROKER_MANAGEMENT_URL",
-            help="URL of RabbitMQ's management API. Also checks the broker users, and the copies of the queues.",
+            help="URL of RabbitMQ's management API. If set, the broker users and the queue replicas are also checked.",
         ),
     ] = None,
     gateway: Annotated[
         str | None,
-        typer.Option(envvar="GONGYUE_GATEWAY_URL", help="URL of the gateway. Also opens a page."),
+        typer.Option(
+            envvar="GONGYUE_GATEWAY_URL",
+            help="URL of the gateway. If set, loading a web page is also checked.",
+        ),
     ] = None,
 ) -> None:
-    """Try out the settings, databases, broker, issuer and mail server, and whether the services that run do what is due.
+    """Check the settings, databases, broker, token issuer, mail server and background tasks.
 
-    The exit status is 1 if anything is wrong.
+    Exits with status 1 if any check fails.
     """
     from deploy import check
 

@@ -1,14 +1,14 @@
-"""The supervising authority's tool: decrypts oversight reports and encrypts the answers (Art. 24).
+"""Decrypt complaints about the association (oversight reports) and encrypt the answers (Art. 24).
 
-    gongyue oversight keys authority.pem                       makes a private key and prints the public key as a setting
-                                                               for the association
-    gongyue oversight open reports.json --key authority.pem    prints the reports saved from GET /v1/oversight-reports
-    gongyue oversight answer reports.json ID answer.txt        prints the body for POST /v1/oversight-reports/ID/answer
-    gongyue oversight receipt receipt.json RECEIPT_KEY...      checks that the association signed the receipt with one of
-                                                               the keys from GET /v1/oversight-reports/key
+    gongyue oversight keys authority.pem                       generate a private key, and print the public key as a
+                                                               setting for the association
+    gongyue oversight open reports.json --key authority.pem    decrypt the reports saved from GET /v1/oversight-reports
+    gongyue oversight answer reports.json ID answer.txt        print the body for POST /v1/oversight-reports/ID/answer
+    gongyue oversight receipt receipt.json RECEIPT_KEY...      verify that the association signed the receipt with one
+                                                               of the keys from GET /v1/oversight-reports/key
 
-Run this tool on the authority's own machine. This file needs only the Python package cryptography (47 or later), so it
-also runs where Gongyue is not installed: python oversight.py keys authority.pem
+Run this tool on the supervising authority's own machine. It needs only the Python package cryptography (47 or later),
+so it also runs without Gongyue installed: python oversight.py keys authority.pem
 """
 
 import argparse
@@ -42,7 +42,7 @@ Report = Mapping[str, Any]
 
 
 def make_key(file: Path) -> X25519PrivateKey:
-    """Make a private key and write it to ``file``. Raises FileExistsError."""
+    """Generate an X25519 private key and write it to ``file``. Raise ``FileExistsError`` if the file exists."""
     file.touch(mode=0o600, exist_ok=False)
     key = X25519PrivateKey.generate()
     file.write_bytes(key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption()))
@@ -50,7 +50,7 @@ def make_key(file: Path) -> X25519PrivateKey:
 
 
 def read_key(file: Path) -> X25519PrivateKey:
-    """The private key in ``file``. Raises ValueError."""
+    """Load the private key from a PEM file. Raise ``ValueError`` if the file does not contain an X25519 key."""
     key = load_pem_private_key(file.read_bytes(), None)
     if not isinstance(key, X25519PrivateKey):
         raise ValueError(f"{file} does not contain an X25519 key")
@@ -58,12 +58,15 @@ def read_key(file: Path) -> X25519PrivateKey:
 
 
 def public_half(key: X25519PrivateKey) -> str:
-    """The public key, for the setting ``CASES_AUTHORITY_KEY``."""
+    """Return the public key in hexadecimal, as the ``CASES_AUTHORITY_KEY`` setting expects it."""
     return key.public_key().public_bytes_raw().hex()
 
 
 def open_report(report: Report, key: X25519PrivateKey) -> tuple[str, list[tuple[str, bytes]]]:
-    """Decrypt a report: its text, and name and content of each attachment. Raises InvalidTag if ``key`` does not fit."""
+    """Decrypt an oversight report and return its text and its attachments as ``(name, content)`` pairs.
+
+    Raise ``InvalidTag`` if the report was encrypted for a different key.
+    """
     info = INFO + bytes.fromhex(report["reply_key"])
     plain = SUITE.decrypt(base64.b64decode(report["sealed"]), key, info)
     try:
@@ -73,11 +76,11 @@ def open_report(report: Report, key: X25519PrivateKey) -> tuple[str, list[tuple[
         text = member + content["text"]
         return text, [(str(file["name"]), base64.b64decode(file["content"])) for file in files]
     except (AttributeError, LookupError, RecursionError, TypeError, ValueError):
-        return plain.decode(errors="replace"), []  # written by another client, in its own format
+        return plain.decode(errors="replace"), []  # a third-party client used its own format
 
 
 def seal_answer(text: str, report: Report, key: X25519PrivateKey) -> str:
-    """Encrypt an answer for the reporter. Returns it in base64.
+    """Encrypt an answer to an oversight report for the reporter, and return the ciphertext in base64.
 
     The encryption also proves to the reporter that the holder of ``key`` wrote the answer.
     """
@@ -90,7 +93,7 @@ def seal_answer(text: str, report: Report, key: X25519PrivateKey) -> str:
 
 
 def check_receipt(receipt: Mapping[str, str], *receipt_keys: str) -> None:
-    """Check that the association signed ``receipt`` with one of these keys. Raises InvalidSignature."""
+    """Verify that the association signed ``receipt`` with one of ``receipt_keys``, or raise ``InvalidSignature``."""
     signed = f"gongyue oversight {receipt['sha256']} {receipt['hour']}"
     for receipt_key in receipt_keys:
         key = Ed25519PublicKey.from_public_bytes(bytes.fromhex(receipt_key))
@@ -101,7 +104,7 @@ def check_receipt(receipt: Mapping[str, str], *receipt_keys: str) -> None:
 
 
 def _open_all(file: Path, key: X25519PrivateKey) -> Iterator[str]:
-    """The texts of all reports in ``file``. Saves the attachments in the same folder."""
+    """Decrypt all reports in ``file`` and yield the lines to print. Attachments are saved in the same directory."""
     for report in _reports(file).values():
         yield f"\n{report['id']}, {report['hour']}"
         try:
@@ -121,7 +124,7 @@ def _reports(file: Path) -> dict[str, Report]:
 
 
 def _text_in(file: Path) -> str:
-    """The text of a file, also from Notepad. Raises ValueError."""
+    """Read a text file in UTF-8, or in UTF-16 as saved by Notepad. Raise ``ValueError`` for other encodings."""
     is_wide = file.read_bytes().startswith((BOM_UTF16_LE, BOM_UTF16_BE))
     try:
         return file.read_text("utf-16" if is_wide else "utf-8-sig")
@@ -149,7 +152,7 @@ def _run(command: Sequence[str], key_file: Path) -> Iterator[str]:
 
 
 def main(arguments: Sequence[str]) -> None:
-    """Run one command. The exit status is 2 if it fails."""
+    """Parse the arguments and run one subcommand. Exit with status 2 if it fails."""
     parser = argparse.ArgumentParser(
         "gongyue oversight",
         description=__doc__,

@@ -1,4 +1,4 @@
-"""Which provider the pages send people to."""
+"""Selects the OpenID Connect provider that the portal uses for sign-in."""
 
 import httpx
 
@@ -11,9 +11,10 @@ from shared.settings import SuiteSettings
 def sign_in_of(
     suite: SuiteSettings, http: httpx.AsyncClient, api: httpx.AsyncClient, *, is_own: bool
 ) -> SignIn | None:
-    """How people sign in. None: the pages are only public.
+    """Build the portal's sign-in client, or return None if no provider is configured.
 
-    ``http`` reaches the provider. ``is_own``: it is ours, and has the same address as the API.
+    Without a provider, only the public pages are available. ``http`` is the client for requests to the provider.
+    ``is_own`` means that the built-in provider is used, which has the same base URL as the API.
     """
     if not (suite.client_id or is_own):
         return None

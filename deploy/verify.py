@@ -1,6 +1,7 @@
 """Recounts a ballot from its public record: ``gongyue verify record.json``.
 
-It shares no code with the service that wrote the record, and runs on the standard library alone: ``python verify.py record.json``.
+This module shares no code with the service that wrote the record. It needs only the standard library, so it also runs
+on its own: ``python verify.py record.json``.
 """
 
 import hashlib
@@ -22,7 +23,7 @@ from typing import Any, NamedTuple
 FORMAT = "gongyue-ballot-record/2"
 MOST_ERRORS_SHOWN = 20
 PIECE = 2**20
-"""The length of the text that one process checks at a time. More votes than that are divided among all cores."""
+"""Approximate size in bytes of the chunk of votes that one process checks. Chunks run on all cores."""
 
 
 def _all(kind: Any, names: str) -> dict[str, Any]:
@@ -45,7 +46,7 @@ _CLOSING = _all(str, "closed_at outcome") | {
 _RECORD = _all(str, "format seal") | {"opening": _OPENING, "closing": _CLOSING}
 _RECEIPT = ["proposal_id", "unit", "choice", "acted_at", "mandate", "salt", "leaf", "opening"]
 
-# The hashes prove what these patterns leave open. Narrower ones would take twice as long.
+# These patterns are loose because the hashes verify the values anyway. Stricter ones would take twice as long.
 _CALLED = re.compile(r'\{"choice":(?:null|"(for|against|abstain)"),"unit":"([^"]+)"\}')
 _VOTE = re.compile(
     r'\{"acted_at":"([0-9T:.-]{26}Z)","choice":"(for|against|abstain)","head":"([^"]+)",'
@@ -60,11 +61,15 @@ Facts = Mapping[str, Any]
 
 
 class Unreadable(Exception):
-    """The file is not the record of a ballot."""
+    """The file is not a ballot record."""
 
 
 class Record(NamedTuple):
-    """A record. ``roll_call`` and ``votes`` are the text of the items of these lists, as the service writes them."""
+    """A partly parsed ballot record.
+
+    ``roll_call`` and ``votes`` hold the raw JSON of those lists' items, as the service serializes them. ``facts`` holds
+    all other fields.
+    """
 
     facts: Facts
     roll_call: bytes
@@ -73,7 +78,10 @@ class Record(NamedTuple):
 
 @dataclass(slots=True)
 class Verdict:
-    """The result. ``errors`` describes the first contradictions in the record; it is empty if the record is valid."""
+    """The result of verifying a ballot record.
+
+    ``errors`` lists the first inconsistencies found, and is empty if the record is valid.
+    """
 
     errors: list[str] = field(default_factory=list)
     proposal: str = ""
@@ -87,25 +95,28 @@ class Verdict:
 
     @property
     def holds(self) -> bool:
-        """True if the record is valid."""
+        """Whether the ballot record passed all checks."""
         return not self.errors
 
     def blame(self, error: str) -> None:
-        """Add a fault."""
+        """Record a verification error. Errors beyond ``MAX_ERRORS_SHOWN`` are dropped."""
         if len(self.errors) < MOST_ERRORS_SHOWN:
             self.errors.append(error)
 
     def check(self, is_so: bool, error: str) -> None:
-        """Add a fault unless ``is_so``."""
+        """Record ``error`` unless ``condition`` is true."""
         if not is_so:
             self.blame(error)
 
 
 def read(content: bytes) -> Record:
-    """Read a record. Raises Unreadable if it is not a JSON object, or says that there was no ballot."""
+    """Parse a ballot record.
+
+    Raise ``Unreadable`` if the content is not a JSON object, or records a change made without a ballot.
+    """
     try:
         return _cut(content)
-    except (ValueError, Unreadable):  # another program may have saved it in its own way
+    except (ValueError, Unreadable):  # another program may have reformatted the JSON
         facts = dict(parse(content))
     if facts.get("format") == "gongyue-entry-record/1":
         raise Unreadable("No ballot, so no votes to recount. Check this file with: gongyue verify")
@@ -115,7 +126,10 @@ def read(content: bytes) -> Record:
 
 
 def _cut(content: bytes) -> Record:
-    """Cut out the long lists, because it takes long to parse them as JSON. Raises ValueError if they look different."""
+    """Parse a ballot record but leave its two long lists as raw bytes, because parsing them as JSON is slow.
+
+    Raise ``ValueError`` if the lists are not formatted as the service writes them.
+    """
     lists, others, end = [], b"", 0
     for name, item in _LISTS.items():
         begin = content.index(f'"{name}":['.encode(), end) + len(name) + 4
@@ -129,7 +143,10 @@ def _cut(content: bytes) -> Record:
 
 
 def parse(content: bytes) -> Facts:
-    """Parse a JSON object. Raises Unreadable, also for a duplicate name, which programs may read differently."""
+    """Parse a JSON object, or raise ``Unreadable``.
+
+    Duplicate keys are rejected, because JSON parsers treat them differently.
+    """
     try:
         parsed = json.loads(content, object_pairs_hook=_unique_names)
     except (ValueError, RecursionError) as error:
@@ -140,9 +157,10 @@ def parse(content: bytes) -> Facts:
 
 
 def verify(record: Record, *, receipts: Iterable[Facts] = (), seal: str | None = None) -> Verdict:
-    """Check ``record`` and count its votes again.
+    """Verify a ballot record and recount its votes.
 
-    ``seal`` is the one in the notice of the result. Without a seal or a receipt, a completely forged record looks valid.
+    ``seal`` is the record's hash as published in the notice of the result. Without a seal or a receipt, a completely
+    forged record cannot be detected.
     """
     verdict = Verdict(sealed=seal is not None)
     try:
@@ -175,7 +193,7 @@ def _verify(record: Record, receipts: Iterable[Facts], seal: str | None, verdict
 
 
 def _misshapen(value: Any, shape: Any, at: str = "record") -> Iterator[str]:
-    """The places where ``value`` does not have exactly the fields and types of ``shape``."""
+    """Yield an error for each location where ``value`` does not have exactly the fields and types of ``shape``."""
     if isinstance(shape, dict):
         if type(value) is not dict or value.keys() != shape.keys():
             yield f"{at}: must have exactly the fields {', '.join(shape)}"
@@ -190,12 +208,15 @@ def _misshapen(value: Any, shape: Any, at: str = "record") -> Iterator[str]:
 
 
 def _item_at(items: bytes, begin: int) -> str:
-    """The item of a list that begins there."""
+    """Return the text of the JSON list item that starts at the offset ``begin``."""
     return items[begin : items.find(b"}", begin) + 1].decode()
 
 
 def _columns(item: re.Pattern[str], items: bytes) -> list[list[Any]]:
-    """The values of the items of a list, by field. Raises ValueError if an item has another form."""
+    """Split raw JSON list items into one list of values per field.
+
+    Raise ``ValueError`` if an item does not match the pattern ``item``.
+    """
     parts = item.split(items.decode())
     between = parts[:: item.groups + 1]
     if between[0] or between[-1] or set(between[1:-1]) - {","}:
@@ -204,7 +225,11 @@ def _columns(item: re.Pattern[str], items: bytes) -> list[list[Any]]:
 
 
 class Piece(NamedTuple):
-    """Successive votes. ``place``: the number of the first. ``head`` and ``at``: the hash and the time of the vote before."""
+    """A chunk of consecutive votes.
+
+    ``place`` is the sequence number of the first vote. ``head`` and ``at`` are the chain hash and the timestamp of the
+    preceding vote.
+    """
 
     votes: bytes
     place: int
@@ -213,7 +238,7 @@ class Piece(NamedTuple):
 
 
 def _check_votes(record: Record, begin: bytes, verdict: Verdict) -> tuple[bytes, dict[str, str]]:
-    """Check the votes and their hash chain. Returns the last hash of the chain, and the last choice of each unit."""
+    """Verify the votes and their hash chain. Return the final hash of the chain and each member's last choice."""
     before = Piece(b"", 1, begin.hex(), record.facts["opening"]["opened_at"])
     *pieces, end = _pieces(record.votes, before)
     check = partial(_check_piece, begin.hex(), record.facts["closing"]["closed_at"])
@@ -228,7 +253,7 @@ def _check_votes(record: Record, begin: bytes, verdict: Verdict) -> tuple[bytes,
 
 
 def _pieces(votes: bytes, before: Piece) -> Iterator[Piece]:
-    """Divide the votes into pieces that can be checked independently. The last one is empty."""
+    """Split the votes into chunks that can be verified independently. The last chunk is empty."""
     begin = 0
     while begin < len(votes):
         end = votes.find(b"},{", begin + PIECE) + 1 or len(votes)
@@ -242,9 +267,10 @@ def _pieces(votes: bytes, before: Piece) -> Iterator[Piece]:
 
 
 def _check_piece(opening: str, closed_at: str, piece: Piece) -> tuple[Sequence[str], str, str]:
-    """Check successive votes and their hash chain. Returns the first fault of each kind, all units, and their choices.
+    """Verify a chunk of votes and its hash chain.
 
-    The lists of units and choices are text, because it goes from one process to another much faster.
+    Return the first error of each kind, the member ids and their choices. The ids and choices are space-separated
+    strings, which pass between processes much faster than lists.
     """
     columns = _columns(_VOTE, piece.votes)
     ats, choices, heads, leaves, mandates, salts, sequences, units = columns
@@ -276,7 +302,10 @@ def _check_piece(opening: str, closed_at: str, piece: Piece) -> tuple[Sequence[s
 
 
 def _check_roll(record: Record, last: dict[str, str], verdict: Verdict) -> None:
-    """Check the roll, and the last choice of each unit on it. ``last``: the last choices in the votes."""
+    """Verify the voter roll, and that each member's choice in the roll call matches its last vote.
+
+    ``last`` maps each member id to the choice of its last vote.
+    """
     choices, units = _columns(_CALLED, record.roll_call)
     certified = record.facts["opening"]["roll"]
     verdict.check(len(set(units)) == len(units), "a unit is on the roll twice")
@@ -306,7 +335,10 @@ def _check_extensions(opening: Facts, closing: Facts, verdict: Verdict) -> None:
 
 
 def _check_tally(facts: Facts, count: Counter[str], verdict: Verdict) -> None:
-    """Check the result. ``count``: the units for each choice. The majority is one of all units on the roll."""
+    """Verify the recorded tally and outcome against ``count``, the number of members for each choice.
+
+    The required majority is a share of all members on the voter roll.
+    """
     rule, units, consenting = facts["opening"]["rule"], verdict.units, count["for"]
     product, denominator = units * rule["numerator"], rule["denominator"]
     needed = -(-product // denominator) if rule["inclusive"] else product // denominator + 1
@@ -358,7 +390,7 @@ def _instant(text: str) -> datetime:
 
 
 def report(verdict: Verdict) -> Iterator[str]:
-    """The verdict as lines of text."""
+    """Yield the lines of a human-readable report of the verdict."""
     if not verdict.holds:
         yield f"The record of {verdict.proposal} is NOT VALID:"
         yield from (f"  - {error}" for error in verdict.errors)
@@ -375,7 +407,10 @@ def report(verdict: Verdict) -> Iterator[str]:
 def run(
     record: bytes, receipts: Iterable[bytes] = (), seal: str | None = None
 ) -> tuple[bool, list[str]]:
-    """Verify a record and receipts, given as the contents of their files. Returns whether it is valid, and the report."""
+    """Verify a ballot record and receipts, given as file contents.
+
+    Return whether they are valid, and the lines of the report.
+    """
     try:
         verdict = verify(read(record), receipts=[parse(r) for r in receipts], seal=seal)
     except Unreadable as error:
@@ -384,11 +419,11 @@ def run(
 
 
 def main(arguments: Sequence[str]) -> int:
-    """Run ``verify.py RECORD [RECEIPT …] [--seal SEAL]``. Returns the exit status."""
-    parser = ArgumentParser(description="Counts a ballot again from its public record.")
+    """Run ``verify.py RECORD [RECEIPT …] [--seal SEAL]`` and return the exit status."""
+    parser = ArgumentParser(description="Recount a ballot from its public record.")
     parser.add_argument("record", type=Path)
     parser.add_argument("receipt", type=Path, nargs="*")
-    parser.add_argument("--seal", help="from the notice of the result")
+    parser.add_argument("--seal", help="expected seal (hash), from the notice of the result")
     given = parser.parse_args(arguments)
     receipts = [path.read_bytes() for path in given.receipt]
     is_valid, lines = run(given.record.read_bytes(), receipts, given.seal)

@@ -1,6 +1,6 @@
-"""Checks the record of a change that was entered without a ballot. It has no votes, so nothing can be recounted.
+"""Verifies the record of a change to the convention that was made without a ballot, and so has no votes to recount.
 
-Like ``verify.py``, this shares no code with the service that wrote the record.
+Like ``verify.py``, this module shares no code with the service that wrote the record.
 """
 
 import hashlib
@@ -13,7 +13,10 @@ FORMAT = "gongyue-entry-record/1"
 
 
 def is_entry(content: bytes) -> bool:
-    """Whether a file claims to be such a record. The record of a ballot can be too long to parse for this."""
+    """Check whether a file claims to be the record of a change made without a ballot.
+
+    The format name is searched for first, because a ballot record can be too large to parse just for this check.
+    """
     try:
         return FORMAT.encode()[:-2] in content and parse(content).get("format") == FORMAT
     except Unreadable:
@@ -21,7 +24,10 @@ def is_entry(content: bytes) -> bool:
 
 
 def run(content: bytes, seal: str | None = None) -> tuple[bool, list[str]]:
-    """Check a record. Returns whether it is intact, and the report. ``seal``: from the notice to the members."""
+    """Verify the record of a change made without a ballot. Return whether it is intact, and the lines of the report.
+
+    ``seal`` is the record's hash as published in the notice to the members.
+    """
     record = parse(content)
     try:
         errors = list(_errors(record, seal))

@@ -1,1 +1,1 @@
-"""The scenarios of ``gongyue demo`` and of the example association. They use the suite over HTTP."""
+"""Scenarios for ``gongyue demo`` and for the example association. They use only the HTTP API."""

@@ -1,4 +1,4 @@
-"""The second part of the demonstration: the members vote on two amendments of the convention."""
+"""The second part of the demo: the members vote on two amendments to the convention."""
 
 import json
 from collections.abc import Awaitable, Callable, Mapping
@@ -20,11 +20,11 @@ ForEach = Callable[[str, Callable[[str], Awaitable[None]]], Awaitable[None]]
 
 
 class Amending:
-    """Runs this part. One amendment is adopted, the other one is rejected.
+    """Demo scenario in which the members adopt one amendment and reject another.
 
-    ``representatives`` has one representative of each member, by member id. ``for_each(title, act)`` calls ``act`` for
-    all members and shows a progress bar. ``text`` is the published convention, None: the summary that comes with the
-    suite.
+    ``representatives`` maps each member id to an API client for the member's representative. ``for_each(title, act)``
+    calls ``act`` for every member and shows a progress bar. ``text`` is the published text of the convention, or None
+    to use the bundled summary.
     """
 
     def __init__(
@@ -46,7 +46,7 @@ class Amending:
         self._text = text
 
     async def play(self) -> None:
-        """Run all steps. Raises Unexpected if the suite responds unexpectedly."""
+        """Run the amendment scenario. Raise ``UnexpectedResponse`` if a step fails."""
         await self.import_the_convention()
         await self.adopt_another_majority()
         await self.fail_by_one_vote()
@@ -55,7 +55,7 @@ class Amending:
         self._console.print(f"[green]✓[/] {line}")
 
     async def import_the_convention(self) -> None:
-        """Import the published text as version 1."""
+        """Import the convention's published text as version 1."""
         body = published(await self._secretary.get("/v1/convention"))
         if self._text is not None:
             body["text"] = self._text.decode()
@@ -66,7 +66,7 @@ class Amending:
         )
 
     async def adopt_another_majority(self) -> None:
-        """Raise the majority for amendments to three quarters, with exactly as much support and as many votes as needed."""
+        """Adopt an amendment that raises the majority to three quarters, with just enough support and votes."""
         proposal = await self._gather_support(
             {
                 "base_version": 1,
@@ -96,7 +96,7 @@ class Amending:
             await self._print_redline(version, language)
 
     async def fail_by_one_vote(self) -> None:
-        """Hold a second ballot, under the new majority. It fails by one vote."""
+        """Hold a second ballot under the new majority rule, in which the amendment fails by one vote."""
         article = await self._article_27()
         proposal = await self._other_secretary.post(
             "/v1/proposals",
@@ -114,7 +114,7 @@ class Amending:
         decided = await self._ballot(proposal, short_by=1)
         tally = decided["tally"]
         if decided["status"] != "rejected" or tally["needed"] - tally["consenting"] != 1:
-            raise Unexpected(f"a ballot that lacked one vote ended with {decided}")
+            raise Unexpected(f"a ballot that was one vote short ended with {decided}")
         self._tell(
             f"A second amendment failed by one vote: {tally['consenting']} of {tally['units']} voted in "
             f"favour, and the new rule requires {tally['needed']}"
@@ -142,7 +142,7 @@ class Amending:
         return proposal
 
     async def _ballot(self, proposal: Mapping[str, Any], *, short_by: int) -> Any:
-        """Hold a ballot that is ``short_by`` votes below the required majority. Returns the decided proposal."""
+        """Hold a ballot that gets ``short_by`` fewer votes in favor than required, and return the decided proposal."""
         path = f"/v1/proposals/{proposal['id']}"
         await self._advance(NOTICE_DAYS)
         opened = await self._secretary.get(path)
@@ -159,7 +159,7 @@ class Amending:
         return await self._secretary.get(path)
 
     async def _recount(self, decided: Mapping[str, Any]) -> None:
-        """Recount the public record with the independent program ``deploy/verify.py``."""
+        """Recount the ballot's public record with the independent verifier in ``deploy/verify.py``."""
         record = await self._secretary.get(f"/v1/proposals/{decided['id']}/record")
         content = json.dumps(record, ensure_ascii=False).encode()
         holds, lines = verify.run(content, seal=decided["seal"])

@@ -1,4 +1,4 @@
-"""An association at work on its cases. The demonstration and the tests share it."""
+"""Helpers that drive disputes, reports and violation cases through the API. Shared by the demo and the tests."""
 
 from collections.abc import Awaitable, Callable, Sequence
 from typing import Any
@@ -23,15 +23,16 @@ RESPONSE_DAYS, HEARING_DAYS = 16, 15
 
 
 def finding(allegation: int, **but: bool) -> dict[str, Any]:
-    """A finding in which all three conditions of Art. 23 are true. ``but`` replaces some of them."""
+    """Build a finding that meets all three conditions of Art. 23, unless ``overrides`` changes them."""
     conditions = {"breach": True, "adverse": True, "verified": True, **but}
     return {"allegation": allegation, "reasons": "证据确凿。It is proved.", **conditions}
 
 
 class Association:
-    """The people of an association. ``units`` has the ids of its members, whose representatives are called ``dev:<id>``.
+    """API clients for an association's staff and members, with shortcuts for the common steps of a case.
 
-    ``advance(days)`` advances the test clock. ``staff``: what the names of the organ's people end with.
+    ``units`` contains the member ids. Each member's representative has the subject ``dev:<id>``. ``advance(days)``
+    advances the test clock. ``staff`` is a suffix appended to the subject of every staff member.
     """
 
     def __init__(
@@ -49,39 +50,39 @@ class Association:
         self._staff = staff
 
     def as_(self, sub: str, *roles: Role, member: str | None = None) -> Caller:
-        """A caller with a token for ``sub``."""
+        """Return an API client authenticated as ``sub`` with ``roles``, optionally acting for ``member``."""
         return Caller(self._http, self._issuer.token(sub=sub, roles=roles), member)
 
     def unit(self, place: int) -> Caller:
-        """The representative of the unit at ``place``."""
+        """Return an API client for the representative of the member ``units[index]``."""
         unit = self.units[place]
         return self.as_(f"dev:{unit}", member=unit)
 
     def officer(self, number: int = 1) -> Caller:
-        """A case officer."""
+        """Return an API client for the case officer with the given number."""
         return self.as_(f"officer-{number}{self._staff}", Role.CASE_OFFICER)
 
     def mediator(self, number: int = 1) -> Caller:
-        """A mediator."""
+        """Return an API client for the mediator with the given number."""
         return self.as_(f"mediator-{number}{self._staff}", Role.MEDIATOR)
 
     def holder(self, role: Role) -> Caller:
-        """A caller with ``role``."""
+        """Return an API client for a user who has ``role``."""
         return self.as_(f"{role.value}{self._staff}", role)
 
     async def days(self, days: int) -> None:
-        """Advance the test clock."""
+        """Advance the test clock by ``days`` days."""
         await self._advance(days)
 
     async def dispute(self, *places: int) -> Matter:
-        """File a dispute between the units at ``places``. The first one files it."""
+        """File a dispute between the members at the given positions in ``units``. The first of them is the filer."""
         filer, *others = places
         body = {"parties": [self.units[place] for place in others], "text": TEXT}
         filed: Matter = await self.unit(filer).post("/v1/disputes", body, expect=201)
         return filed
 
     async def report(self, reporter: int, respondent: int, text: str = TEXT) -> Matter:
-        """File a report by one unit about another."""
+        """File a violation report by one member against another. Both are given as positions in ``units``."""
         allegation = {
             "citation": "英文版第十三条 Art. 13 of the English text",
             "facts": text,
@@ -93,7 +94,7 @@ class Association:
         return filed
 
     async def case(self, respondent: int, **but: Any) -> Matter:
-        """Open a case without a report, as officer 3. ``but`` replaces fields of the request."""
+        """Open a violation case without a report, as officer 3. ``overrides`` replaces fields of the request body."""
         opening = {
             "respondent": self.units[respondent],
             "text": "抽查发现。An inspection found it.",
@@ -104,7 +105,7 @@ class Association:
         return opened
 
     async def take(self, officer: int, case: Matter, capacity: str) -> None:
-        """Assign a case to an officer in the given capacity."""
+        """Assign a case to an officer in the given capacity, such as investigator or decider."""
         await self.officer(officer).act(case, "assignment", {"capacity": capacity, **NO_CONFLICT})
 
     async def investigated(
@@ -114,7 +115,7 @@ class Association:
         officer: int = 1,
         intended: str | None = None,
     ) -> Matter:
-        """Investigate a case up to the hearing. The respondent does not respond."""
+        """Take a violation case through its investigation, up to the hearing. The respondent submits no response."""
         await self.take(officer, case, "investigator")
         asked = {"text": "请陈述意见。Please answer."}
         await self.officer(officer).act(case, "service", asked)
@@ -128,7 +129,7 @@ class Association:
         return found
 
     async def decided(self, case: Matter, measure: str | None) -> Matter:
-        """Investigate a case, wait for the end of the hearing term, and decide it as officer 2."""
+        """Investigate a violation case, advance past the hearing deadline, and decide the case as officer 2."""
         await self.investigated(case, intended=measure)
         await self.days(HEARING_DAYS)
         await self.take(2, case, "decider")

@@ -1,4 +1,4 @@
-"""HTTP client of all stories: each person in the demonstration and in the tests is a ``Caller``."""
+"""The API client used by the demo and the tests. Each simulated user is a ``Caller``."""
 
 from collections.abc import Mapping
 from typing import Any
@@ -9,11 +9,11 @@ from shared.http.access import MEMBER_HEADER
 
 
 class Unexpected(AssertionError):
-    """The suite did not respond as the story expects."""
+    """The API did not respond as the scenario expects."""
 
 
 class Caller:
-    """A client that signs in with the token ``bearer`` and acts for ``member``."""
+    """An API client that authenticates with the access token ``bearer`` and optionally acts for ``member``."""
 
     def __init__(
         self, http: httpx.AsyncClient, bearer: str | None = None, member: str | None = None
@@ -31,7 +31,10 @@ class Caller:
         headers: Mapping[str, str] | None = None,
         **options: Any,
     ) -> httpx.Response:
-        """Send a request. ``expect``: the status of the response. Raises Unexpected for any other."""
+        """Send an HTTP request and return the response.
+
+        If ``expect`` is given, raise ``UnexpectedResponse`` for any other status code.
+        """
         if json is not None:
             options["json"] = json
         answer = await self._http.request(
@@ -42,32 +45,35 @@ class Caller:
         return answer
 
     async def get(self, path: str, expect: int = 200, **options: Any) -> Any:
-        """GET ``path``. Returns the JSON body."""
+        """Send a GET request and return the JSON body."""
         return (await self.ask("GET", path, expect=expect, **options)).json()
 
     async def post(self, path: str, json: Any = None, expect: int = 200, **options: Any) -> Any:
-        """POST to ``path``. Returns the JSON body."""
+        """Send a POST request and return the JSON body."""
         return (await self.ask("POST", path, json, expect=expect, **options)).json()
 
     async def put(self, path: str, json: Any = None) -> Any:
-        """PUT to ``path``. Returns the JSON body."""
+        """Send a PUT request and return the JSON body."""
         return (await self.ask("PUT", path, json, expect=200)).json()
 
     async def act(
         self, resource: Mapping[str, Any], action: str, json: Any = None, expect: int = 200
     ) -> Any:
-        """Take an action on ``resource`` as it is now. Returns the JSON body."""
+        """POST ``action`` on ``resource``, with its current ETag in ``If-Match``, and return the JSON body."""
         path = path_of(resource)
         etag = (await self.ask("GET", path)).headers.get("etag")
         headers = {"If-Match": etag} if etag else {}
         return await self.post(f"{path}/{action}", json, expect, headers=headers)
 
     async def agree(self, waiting: Mapping[str, Any], expect: int = 200) -> Any:
-        """Agree as the second officer. ``waiting``: the body of the answer (202 or 409) that the first one got."""
+        """Approve a pending request as the second officer.
+
+        ``waiting`` is the body of the 202 or 409 response that the first officer received.
+        """
         return await self.post(f"{path_of(waiting)}/agreement", expect=expect)
 
     async def pages(self, path: str) -> list[Any]:
-        """All items of a paginated list."""
+        """Fetch every page of a paginated list and return all items."""
         items: list[Any] = []
         url = httpx.URL(path).copy_set_param("limit", 200)
         while True:
@@ -79,16 +85,16 @@ class Caller:
 
 
 def signed_in(bearer: str | None, member: str | None = None) -> dict[str, str]:
-    """The headers of a caller with the token ``bearer`` who acts for ``member``."""
+    """Return the request headers that authenticate with the token ``bearer`` and act for ``member``."""
     headers = {} if bearer is None else {"Authorization": f"Bearer {bearer}"}
     return headers if member is None else {**headers, MEMBER_HEADER: member}
 
 
 def path_of(resource: Mapping[str, Any]) -> str:
-    """The path in the URL of a resource."""
+    """Return the path component of a resource's URL."""
     return httpx.URL(resource["url"]).path
 
 
 def if_match(resource: Mapping[str, Any]) -> dict[str, str]:
-    """The header ``If-Match`` with the version of ``resource``."""
+    """Return an ``If-Match`` header for the version of ``resource``."""
     return {"If-Match": f'"{resource["version"]}-seen"'}

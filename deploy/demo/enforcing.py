@@ -1,4 +1,4 @@
-"""The third part of the demonstration: a dispute, two violation cases, and a complaint about the organ itself."""
+"""The third part of the demo: a dispute, two violation cases, and a complaint about the association itself."""
 
 from collections.abc import Awaitable, Callable
 from pathlib import Path
@@ -16,10 +16,11 @@ NOTICE_DAYS = 16
 
 
 class Enforcing:
-    """Runs this part.
+    """Demo scenario with a dispute, two violation cases and a complaint to the supervising authority.
 
-    ``people``: the association, with four members. ``until(condition, error)`` waits for the condition, as other services act
-    a little later. ``authority_key`` is the file with the supervising authority's private key, if available.
+    ``people`` is an association with four members. ``until(condition, error)`` polls until the condition is true,
+    because other services react asynchronously. ``authority_key`` is the file with the supervising authority's private
+    key, if available.
     """
 
     def __init__(
@@ -37,7 +38,7 @@ class Enforcing:
         self._authority_key = authority_key
 
     async def play(self) -> None:
-        """Run all steps. Raises Unexpected if the suite responds otherwise."""
+        """Run the enforcement scenario. Raise ``UnexpectedResponse`` if a step fails."""
         await self.settle_a_dispute()
         await self.publish_an_internal_circular()
         await self.cancel_a_membership_during_a_ballot()
@@ -47,7 +48,7 @@ class Enforcing:
         self._console.print(f"[green]✓[/] {line}")
 
     async def settle_a_dispute(self) -> None:
-        """Two members settle their dispute with a mediator."""
+        """Have two members settle a dispute through a mediator."""
         parties, mediator = (self._people.unit(0), self._people.unit(1)), self._people.mediator()
         dispute = await self._people.dispute(0, 1)
         for party in parties:
@@ -66,7 +67,7 @@ class Enforcing:
         )
 
     async def publish_an_internal_circular(self) -> None:
-        """Two members report a third. After its chance to respond, all members get the result as a circular."""
+        """Have two members report a third, decide the case, and publish the result as a circular."""
         people, officer = self._people, self._people.officer(3)
         reports = [await people.report(reporter, 2) for reporter in range(2)]
         opening = {"text": "予以立案。Opened.", "allegations": [CONDUCT]}
@@ -91,7 +92,7 @@ class Enforcing:
         )
 
     async def cancel_a_membership_during_a_ballot(self) -> None:
-        """Decide a case with the cancellation of a membership, while a ballot is open."""
+        """Decide a violation case by canceling the respondent's membership while a ballot is open."""
         await self._open_a_ballot()
         case = await self._people.case(3)
         await self._people.decided(case, "cancellation")
@@ -124,7 +125,7 @@ class Enforcing:
         await self._people.days(NOTICE_DAYS)
 
     async def complain_about_the_organ(self) -> None:
-        """Report an officer to the supervising authority, which alone can decrypt the report."""
+        """Report an officer to the supervising authority, and decrypt the report if the key is available."""
         complaint = "办案人员收受礼品。An officer took gifts."
         await self._public.post("/v1/oversight-reports", {"text": complaint}, expect=201)
         authority = self._people.as_("dev:authority", Role.AUTHORITY)

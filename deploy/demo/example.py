@@ -1,4 +1,4 @@
-"""The example association of ``gongyue up --demo``: a short past, and a present in which everybody has something to do."""
+"""Example data for ``gongyue up --demo``: an association with a short history and an open task for every role."""
 
 import csv
 import io
@@ -16,7 +16,7 @@ from shared.kernel.actor import Role
 
 MEMBERS = 60
 A, B, WITH_SYSTEM = 0, 1, 2
-"""Places in the register."""
+"""Positions in the member register of member A, member B and the member that has a webhook endpoint."""
 
 ASSOCIATION = {
     "name_zh": "云川市互联网行业协会",
@@ -24,7 +24,7 @@ ASSOCIATION = {
     "office_address": "云川市示例路1号",
     "telephone": "0000-1234567",
 }
-"""There is no such city."""
+"""Details of the example association. The city is fictitious."""
 
 OFFICERS = {
     "secretary": "林晓",
@@ -37,20 +37,23 @@ OFFICERS = {
     "mediator": "何平",
     "operator": "马骏",
 }
-"""Invented names for the people of the bar."""
+"""Fictitious names of the officers in the demo's user switcher, by login hint."""
 
 NAMED = (
     ("北京成员甲网络科技有限公司", "Member A Network Technology Co., Ltd."),
     ("上海成员乙数据服务有限公司", "Member B Data Services Co., Ltd."),
 )
 DAYS_BEFORE_THE_CASE = 12
-"""With the 31 days of the case, the ballot has three days left. No other term ends before it."""
+"""Number of days to advance between proposing the amendment and opening the second violation case.
+
+The case takes another 31 days, which leaves the ballot open for three more days. No other deadline comes earlier.
+"""
 
 CIRCULAR_TITLE = ("关于开展用户信息保护自查的通知", "Please review how you protect users' data")
 
 
 def example_members() -> bytes:
-    """The member list, whose first two units are called as in the bar of the pages."""
+    """Return the example's member list as CSV. The first two rows are members A and B of the demo's user switcher."""
     rows = list(csv.reader(io.StringIO(invented_member_list(MEMBERS).decode())))
     for row, names in zip(rows[1:], NAMED, strict=False):
         row[:2] = names
@@ -60,7 +63,7 @@ def example_members() -> bytes:
 
 
 class _PeopleOfTheBar(Association):
-    """An association whose officers are those that a visitor can be."""
+    """An ``Association`` whose officers and mediators are the accounts offered in the demo's user switcher."""
 
     def officer(self, number: int = 1) -> Caller:
         return self.as_(_subject(Role.CASE_OFFICER, number), Role.CASE_OFFICER)
@@ -74,13 +77,16 @@ def _subject(role: Role, number: int) -> str:
 
 
 class Example(Demo):
-    """Fills a suite without members. Its member list must be ``example_members()``."""
+    """Loads the example association into an installation that has no members.
+
+    ``member_list`` must be ``example_members()``.
+    """
 
     async def begin(self) -> None:
-        """The past: members, one of them with its own system, an amendment, a settled dispute and a published case."""
+        """Create the example's history: members, a webhook endpoint, an amendment, a dispute and a case."""
         with self._progress:
             await self._secretary.put("/v1/association", ASSOCIATION)
-            for hint, name in OFFICERS.items():  # refused where people sign in by e-mail
+            for hint, name in OFFICERS.items():  # rejected if e-mail sign-in is enabled
                 officer = {"name": name, "account": f"dev:{hint}"}
                 await self._secretary.ask("POST", "/v1/officers", officer)
             await self.import_members()
@@ -107,9 +113,9 @@ class Example(Demo):
             await enforcing.complain_about_the_organ()
 
     async def leave_work_to_do(self) -> dict[str, str]:
-        """The present. Returns the ids that the pages of an example need, by name.
+        """Create an open task for every role, and return the ids that the example's pages need, by name.
 
-        Stop the members' systems first: the one that does not answer is the task of the operator.
+        Stop the members' webhook receivers first: the failing endpoint is the operator's task.
         """
         with self._progress:
             (past,) = (await self._public.get("/v1/proposals"))["items"]
@@ -167,7 +173,10 @@ class Example(Demo):
         self._tell("A second case was decided; its result is still to be published")
 
     async def _vote_until_one_is_missing(self, proposal: Mapping[str, Any]) -> None:
-        """Member A and three others have not voted, and member B has voted against."""
+        """Cast votes until the proposal is one vote short of adoption.
+
+        Member A and three others do not vote, and member B votes against.
+        """
         path = path_of(proposal)
         needed = (await self._secretary.get(path))["needed"]["needed"]
         voters = self._units[B + 1 : -3]
@@ -183,7 +192,7 @@ class Example(Demo):
         self._tell(f"A ballot is open, and lacks one of the {needed} votes that it needs")
 
     async def _read_the_notices(self) -> None:
-        """They would hide the tasks on the home page."""
+        """Mark all notices as read, because they would hide the tasks on the home page."""
         people = self._people
         officers = (self._secretary, self._registrar, people.officer(), people.mediator())
         for reader in (people.unit(A), people.unit(B), *officers):
@@ -213,7 +222,10 @@ class Example(Demo):
         await self._people.unit(5).post("/v1/petitions", petition, expect=201)
 
     async def _apply_and_correct(self) -> Any:
-        """Returns the application that waits for a decision. Another one waits for the applicant's signature."""
+        """Submit two membership applications and a register correction. Return the application that awaits a decision.
+
+        The other application is approved and awaits the applicant's signature.
+        """
         own = self._application("signing", 1)
         own["legal_representative_subject"] = {"sub": "dev:applicant"}
         approved = await self._as("dev:applicant").post("/v1/applications", own, expect=201)
@@ -225,7 +237,7 @@ class Example(Demo):
         return await self._apply("waiting", 2)
 
     async def _send_a_circular(self) -> None:
-        """Half of the members acknowledge it. A and B are in the other half."""
+        """Send a circular and have half of the members acknowledge it. Members A and B do not."""
         circular = await self._circular(*CIRCULAR_TITLE, {"kind": "all"})
         found = await self._secretary.get(f"/v1/notices?about_id={circular['id']}")
         path = f"/v1/inbox/{found['items'][0]['id']}/acknowledgement"
@@ -239,5 +251,5 @@ class Example(Demo):
             return bool((await self._secretary.get("/v1/receivers?failing=true"))["items"])
 
         await self._for_each("Members acknowledge a circular", acknowledge)
-        await self._until(has_failed, "a system that was stopped does not fail")
+        await self._until(has_failed, "a stopped webhook receiver was not reported as failing")
         self._tell("Half of the members have acknowledged a circular")

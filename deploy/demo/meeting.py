@@ -1,4 +1,4 @@
-"""The annual meeting of the example association: a circular with a reply slip."""
+"""The example association's invitation to its annual meeting: a circular with a reply form."""
 
 from collections.abc import Sequence
 
@@ -19,7 +19,7 @@ REPLIES = (
 
 
 async def invite(secretary: Caller, replying: Sequence[Caller]) -> None:
-    """Issue the invitation. The representatives in ``replying`` fill in its slip."""
+    """Send the meeting invitation, and submit its reply form for each representative in ``replying``."""
     circular = await secretary.post("/v1/circulars", INVITATION, expect=201)
     await secretary.act(circular, "issue")
     (notice,) = (await secretary.get(f"/v1/notices?about_id={circular['id']}"))["items"]

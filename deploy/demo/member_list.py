@@ -1,4 +1,4 @@
-"""Generates a list of fictitious companies with valid identifiers. The same seed gives the same list."""
+"""Generates a list of fictitious companies with valid identifiers. The same seed always produces the same list."""
 
 import csv
 import io
@@ -40,14 +40,17 @@ COLUMNS = (
 
 
 def invented_identifier(draw: random.Random) -> str:
-    """A unified social credit code: 18 characters, with a correct check digit."""
+    """Generate a random unified social credit code: 18 characters, with a valid check digit."""
     body = "".join(draw.choice(CODE_CHARACTERS) for _ in range(9))
     stem = f"91{draw.choice(DISTRICTS)}{body}"
     return stem + str(uscc.calc_check_digit(stem))
 
 
 def invented_member_list(count: int, seed: int = SEED) -> bytes:
-    """A CSV file for the member import: UTF-8, a header and ``count`` rows. Lists of different seeds share no name."""
+    """Generate a UTF-8 CSV file for the member import, with a header and ``count`` fictitious companies.
+
+    Lists generated from different seeds have no company name in common.
+    """
     draw = random.Random(seed)
     out = io.StringIO()
     writer = csv.writer(out)

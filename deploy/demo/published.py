@@ -1,11 +1,14 @@
-"""Turns the convention as returned by the API into plain text, as an association publishes it on a web page."""
+"""Converts the convention from its API representation to plain text, as published on a website."""
 
 from collections.abc import Mapping
 from typing import Any
 
 
 def published(convention: Mapping[str, Any]) -> dict[str, Any]:
-    """The body for importing ``convention``: first the English, then the Chinese text, one provision per line."""
+    """Build the request body that imports ``convention`` as plain text.
+
+    The English text precedes the Chinese text, with one provision per line.
+    """
     return {
         "title": convention["titles"],
         "text": "\n\n".join(

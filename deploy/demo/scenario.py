@@ -1,4 +1,4 @@
-"""The demonstration: uses a running suite over HTTP, as an association, its members and their systems would."""
+"""The main demo scenario, which calls the HTTP API as an association, its members and their systems would."""
 
 import asyncio
 from collections import Counter
@@ -29,12 +29,14 @@ SECTOR = "venue_operator"
 
 
 class Demo:
-    """One run of the demonstration. It needs a suite without members.
+    """A single run of the demo. Requires an installation that has no members.
 
-    ``advance(days)`` advances the test clock. ``systems`` is a running server that receives the members' webhooks.
-    ``member_list`` is a CSV file to import, None: an invented list. ``messy`` is a CSV file with errors, which is only
-    checked. ``convention`` is the published text, None: the summary that comes with the suite. ``authority_key`` is the
-    supervising authority's private key; without it, the demonstration does not open the oversight report.
+    - ``advance(days)`` advances the test clock.
+    - ``systems`` is a running server that receives the members' webhooks.
+    - ``member_list`` is the CSV file to import, or None to generate one.
+    - ``messy`` is a CSV file with errors, which is validated but not imported.
+    - ``convention`` is the convention's published text, or None to use the bundled summary.
+    - ``authority_key`` is the supervising authority's private key. Without it, the oversight report is not decrypted.
     """
 
     def __init__(
@@ -74,7 +76,7 @@ class Demo:
         )
 
     async def play(self) -> None:
-        """Run all steps. Raises Unexpected if the suite responds unexpectedly."""
+        """Run all steps of the demo. Raise ``UnexpectedResponse`` if the API does not behave as expected."""
         with self._progress:
             await self.import_members()
             await self.three_companies_apply()
@@ -96,7 +98,7 @@ class Demo:
         self._console.print(f"[green]✓[/] {line}")
 
     async def import_members(self) -> None:
-        """Check a CSV file with errors, then import the association's existing member list."""
+        """Validate the CSV file with errors, if one was given, then import the association's existing member list."""
         if self._messy is not None:
             job = await self._import(self._messy, "Checking a spreadsheet", dry_run=True)
             refused = await self._registrar.pages(f"/v1/imports/{job['id']}/rows?only_refused=true")
@@ -132,7 +134,11 @@ class Demo:
         return job
 
     async def three_companies_apply(self) -> None:
-        """The first accedes after it supplied a missing document, the second is refused, the third has yet to sign."""
+        """Process three membership applications.
+
+        The first applicant joins after supplying a missing document, the second is refused, and the third is approved
+        but has yet to sign.
+        """
         returned = await self._apply("acceding", 1)
         missing = {"missing": ["营业执照副本 · A copy of the business licence"]}
         answer = await self._registrar.act(returned, "returning", missing)
@@ -182,7 +188,7 @@ class Demo:
         return await applicant.post("/v1/applications", application, expect=201)
 
     async def members_come_and_go(self) -> None:
-        """One member leaves. Another appoints a representative and removes it."""
+        """Have one member withdraw, and another add and then remove a representative."""
         leaving, delegating = list(self._representatives)[:2]
         await self._representatives.pop(leaving).post(f"/v1/members/{leaving}/withdrawal", {})
         self._tell("A member left by giving notice; this needs no approval (Art. 28)")
@@ -204,7 +210,7 @@ class Demo:
         )
 
     async def members_connect_their_systems(self) -> None:
-        """Five members register webhook endpoints, and their systems answer the verification requests."""
+        """Register webhook endpoints for five members, and wait until the endpoints are verified."""
         await self._until(self._all_have_an_inbox, "a member has no inbox")
         for member_id in list(self._representatives)[1 : 1 + SYSTEMS]:
             endpoint = await self._representatives[member_id].post(
@@ -217,7 +223,10 @@ class Demo:
         self._tell(f"{SYSTEMS} members connected their own systems, to receive events as webhooks")
 
     async def _all_have_an_inbox(self) -> bool:
-        """The notifications service learns of new members from events, so their inboxes appear a little later."""
+        """Check whether every member has an inbox.
+
+        The notifications service learns of new members through events, so their inboxes appear with a short delay.
+        """
         answers = [await who.ask("GET", "/v1/inbox") for who in self._representatives.values()]
         return all(answer.is_success for answer in answers)
 
@@ -229,7 +238,7 @@ class Demo:
         return all(endpoint["status"] == "active" for endpoint in endpoints)
 
     async def check_webhooks(self) -> None:
-        """Every system has received all webhooks, and only the one that failed was sent again."""
+        """Check that every member's system received all its webhooks, and that only the failed delivery was retried."""
         await self._until(self._all_have_received, "a member's system did not receive all webhooks")
         received = [webhook for system in self._endpoints for webhook in self._systems.told[system]]
         (failed,) = (webhook for webhook in received if webhook.status == 500)
@@ -271,7 +280,7 @@ class Demo:
             raise Unexpected(broken) from None
 
     async def publish_a_bulletin(self) -> None:
-        """Advance the clock by a month, after which the suite publishes a bulletin."""
+        """Advance the clock by a month, so that a bulletin of membership changes is published."""
         bar = self._progress.add_task("Advancing the clock by a month", total=None)
         await self._advance(32)
         self._progress.remove_task(bar)
@@ -315,7 +324,10 @@ class Demo:
         )
 
     async def count_every_inbox(self) -> None:
-        """All members read their inboxes and most acknowledge. Compares the inboxes with the circulars' recipients."""
+        """Check that each circular reached every recipient's inbox exactly once.
+
+        Most members also acknowledge the first circular.
+        """
         links = {self._to_all["url"], self._to_sector["url"]}
         received: Counter[str] = Counter()
 
@@ -362,7 +374,7 @@ class Demo:
         self._progress.remove_task(bar)
 
     async def look_at_the_register(self) -> None:
-        """Read the register of today and of a past day."""
+        """Print the number of members in the register today and about ten years ago."""
         today = await self._public.get("/v1/register")
         past = date.fromisoformat(today["as_of"]).replace(day=1) - timedelta(days=3650)
         then = await self._public.get(f"/v1/register?as_of={past}")
@@ -372,7 +384,7 @@ class Demo:
         )
 
     async def change_the_convention(self) -> None:
-        """The members adopt one amendment of the convention and reject another."""
+        """Run the amendment scenario, in which the members adopt one amendment and reject another."""
         await Amending(
             self._secretary,
             self._as("dev:second-secretary", Role.SECRETARY),
@@ -384,8 +396,9 @@ class Demo:
         ).play()
 
     async def enforce_the_convention(self) -> None:
-        """A dispute, two violation cases, and a complaint about the organ."""
-        units = list(self._representatives)[-5:-1]  # the last one has another representative
+        """Run the enforcement scenario: a dispute, two violation cases, and a complaint about the association."""
+        # The newest member's representative is not dev:<id>.
+        units = list(self._representatives)[-5:-1]
         await Enforcing(
             Association(self._http, self._issuer, units, self._advance),
             self._public,

@@ -1,4 +1,4 @@
-"""The members' own systems in the demonstration: an HTTP server that receives webhooks and checks their signatures."""
+"""A mock of the members' own systems: an HTTP server that receives webhooks and verifies their signatures."""
 
 import asyncio
 import base64
@@ -24,12 +24,12 @@ VERIFICATION = "notifications.endpoint.verification_requested.v1"
 
 
 class NotGenuine(Exception):
-    """The webhook has a wrong signature or an old timestamp."""
+    """The webhook's signature is invalid, or its timestamp is outside the tolerance."""
 
 
 @dataclass(frozen=True, slots=True)
 class Webhook:
-    """A received webhook and the status with which the system responded."""
+    """A received webhook and the HTTP status code that the receiver returned."""
 
     webhook_id: str
     type: str
@@ -38,10 +38,11 @@ class Webhook:
 
 
 class MembersSystems:
-    """A server with one path for each member's system. Use it as an asynchronous context manager.
+    """A mock webhook receiver with one URL path for each member's system. Use it as an async context manager.
 
-    ``host`` is the address to listen on, ``name`` the host name in the webhook URLs. ``told`` has the received webhooks of
-    each system. A system in ``out_of_order`` responds to its next webhook with status 500.
+    ``host`` is the address to listen on, and ``name`` is the host name used in the webhook URLs. ``told`` maps each
+    system to the webhooks it has received. A system listed in ``out_of_order`` responds to its next webhook with status
+    500.
     """
 
     def __init__(self, *, host: str = "127.0.0.1", name: str = "127.0.0.1") -> None:
@@ -71,11 +72,11 @@ class MembersSystems:
             await self._running
 
     def url(self, system: str) -> str:
-        """The webhook URL of a system."""
+        """Return the webhook URL of a member's system."""
         return f"http://{self._name}:{self._port}/{system}"
 
     def trust(self, system: str, secret: str) -> None:
-        """Set the secret of a system's webhook endpoint. Webhooks that arrive earlier wait for it."""
+        """Set the signing secret of a system's webhook endpoint. Webhooks that arrive earlier block until it is set."""
         self._secrets[system].set_result(base64.b64decode(secret.removeprefix("whsec_")))
 
     async def _receive(self, request: Request) -> Response:
@@ -96,7 +97,7 @@ class MembersSystems:
 
 
 def check_signature(key: bytes, headers: Any, body: bytes) -> None:
-    """Check a webhook as the Standard Webhooks specification requires of receivers. Raises NotGenuine."""
+    """Verify a webhook's signature and timestamp according to Standard Webhooks, or raise ``InvalidWebhook``."""
     webhook_id, timestamp = headers.get("webhook-id", ""), headers.get("webhook-timestamp", "")
     now = datetime.now(UTC).timestamp()  # noqa: TID251 - a receiver does not use the test clock
     if not timestamp.isdigit() or abs(now - int(timestamp)) > TOLERANCE_SECONDS:

@@ -1,4 +1,4 @@
-"""``gongyue webhooks listen --forward-to``: reads a unit's events and posts them to a program, signed like webhooks."""
+"""Implements ``gongyue webhooks listen --forward-to``: polls a member's events and posts them as signed webhooks."""
 
 import hashlib
 import json
@@ -22,12 +22,16 @@ TIMEOUT_SECONDS = 20
 
 
 class Interruption(Exception):
-    """Something failed that can work at the next attempt."""
+    """A temporary forwarding failure that is worth retrying."""
 
 
 @dataclass(frozen=True, slots=True)
 class Route:
-    """Whose events go where. ``member``: None if the token acts for one unit only."""
+    """The source and destination of forwarded events, as given on the command line.
+
+    ``suite`` is the base URL of the API and ``target`` is the URL of the receiving program. ``member`` may be None if
+    the token acts for only one member.
+    """
 
     suite: str
     token_command: str
@@ -35,7 +39,7 @@ class Route:
     target: str
 
     def problem(self) -> str | None:
-        """What is wrong with the options from which it was made."""
+        """Return an error message if the command-line options are invalid, or None if they are valid."""
         for option, address in (("--forward-to", self.target), ("--url", self.suite)):
             if not _is_address(address):
                 return f"{option} needs an address such as http://127.0.0.1:3000."
@@ -45,13 +49,16 @@ class Route:
 
     @property
     def place_file(self) -> Path:
-        """The file that says how far the events were forwarded. Each route has its own, so that none skips events."""
+        """The file that stores the cursor of the last forwarded event.
+
+        Each combination of options has its own file, so that one forwarder cannot make another skip events.
+        """
         digest = hashlib.sha256(json.dumps(asdict(self)).encode()).hexdigest()
         return Path(f".gongyue-forwarded-{digest[:12]}")
 
 
 class Forwarder:
-    """Forwards one event at a time, and the next one only after the program has taken it."""
+    """Forwards events to the target URL one at a time, sending the next only after the previous one was accepted."""
 
     def __init__(self, route: Route, secret: str, say: Callable[[str], None]) -> None:
         self._route, self._signer, self._say = route, Webhook(secret), say
@@ -59,7 +66,7 @@ class Forwarder:
         self._token = ""
 
     def run(self) -> NoReturn:
-        """Forward until the process ends. Raises SystemExit for a refusal that waiting does not mend."""
+        """Forward events forever, retrying temporary failures. Raise ``SystemExit`` on a permanent error."""
         file = self._route.place_file
         self._say(f"Forwarding to {self._route.target}. To get all events again, delete {file}.")
         pause, told = POLL_SECONDS, ""
@@ -78,16 +85,16 @@ class Forwarder:
                 raise SystemExit(f"Forwarding has stopped: {error}") from None
 
     def close(self) -> None:
-        """Close its connections."""
+        """Close the HTTP clients."""
         self._suite.close()
         self._target.close()
 
     def _forward_next(self, file: Path) -> bool:
-        """Returns False if no event waits."""
+        """Forward the next event and save the cursor. Return False if there is no new event."""
         page = self._read(file.read_text().strip() if file.exists() else "")
         for event in page["items"]:
             self._post(event["id"], event["body"])
-            # A process that is killed meanwhile must not leave half a file.
+            # Replace the file atomically, so that killing the process cannot leave a partial cursor.
             new = file.with_name(f"{file.name}.new")
             new.write_text(page["next"])
             new.replace(file)
@@ -149,7 +156,10 @@ def _advice(answer: httpx.Response) -> str:
 
 
 def token_from(command: str) -> str:
-    """Run ``command`` without a shell. It prints a token, or the JSON of a token endpoint."""
+    """Run ``command`` without a shell and return the access token that it prints.
+
+    The output may be the bare token or the JSON response of a token endpoint.
+    """
     try:
         done = subprocess.run(  # noqa: S603 - the user's own command
             shlex.split(command),
@@ -190,6 +200,6 @@ def _is_address(text: str) -> bool:
 
 
 def _client(url: str) -> httpx.Client:
-    """The proxy of the environment cannot reach the own machine."""
+    """Create an HTTP client for ``url``. Proxy settings are ignored for localhost, which a proxy cannot reach."""
     is_local = httpx.URL(url).host in ("localhost", "127.0.0.1", "::1")
     return httpx.Client(timeout=TIMEOUT_SECONDS, trust_env=not is_local)

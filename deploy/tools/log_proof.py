@@ -1,7 +1,7 @@
-"""Checks a proof of the public log offline: ``gongyue verify proof.txt --key KEY``.
+"""Offline verifier for inclusion proofs of the public log: ``gongyue verify proof.txt --key KEY``.
 
-This file shares no code with the service that keeps the log, because it would share its mistakes. The formats are those of
-C2SP: tlog-proof, tlog-checkpoint, signed-note and tlog-cosignature.
+This module shares no code with the service that writes the log, so that it cannot share its bugs. It implements the
+C2SP formats tlog-proof, tlog-checkpoint, signed-note and tlog-cosignature.
 """
 
 import base64
@@ -18,7 +18,7 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 
 FORMAT = "c2sp.org/tlog-proof@v1"
 LOG, WITNESS = 1, 4
-"""How a key signs: the checkpoint itself, or the checkpoint and the time."""
+"""Signature types: a log key signs the checkpoint, and a witness key signs the checkpoint together with a timestamp."""
 
 ID_BYTES, TIME_BYTES, HASH_BYTES, KEY_BYTES = 4, 8, 32, 32
 _NUMBER = re.compile(r"0|[1-9][0-9]{0,17}")
@@ -28,11 +28,11 @@ _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 class Damaged(Exception):
-    """A proof or a public key cannot be read, or contradicts itself."""
+    """A proof or a public key is malformed or fails verification."""
 
 
 class Signature(NamedTuple):
-    """A line below a checkpoint. ``key_id`` and ``name`` say which key has signed."""
+    """A signature line of a log checkpoint. ``name`` and ``key_id`` identify the signing key."""
 
     name: str
     key_id: bytes
@@ -41,7 +41,11 @@ class Signature(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Proof:
-    """A proof. ``text`` is the part of the checkpoint that is signed, ``path`` has the hashes between entry and root."""
+    """A parsed inclusion proof for one entry of the public log.
+
+    ``text`` is the signed part of the checkpoint. ``path`` contains the Merkle tree hashes that lead from the entry to
+    the root.
+    """
 
     name: str
     digest: str
@@ -64,12 +68,16 @@ class Key:
 
     @property
     def id(self) -> bytes:
-        """The beginning of its signatures."""
+        """The four-byte key id that prefixes every signature made with this key."""
         named = f"{self.name}\n".encode() + bytes([self.kind]) + self.public
         return sha256(named).digest()[:ID_BYTES]
 
     def signed_at(self, proof: Proof) -> datetime | None:
-        """When the key has signed ``proof``, or None. A log states no time: 1970. Raises Damaged if its signature is wrong."""
+        """Verify this key's signature on ``proof`` and return the signing time, or None if the key has not signed.
+
+        A log's signature has no timestamp, so the Unix epoch is returned for it. Raise ``VerificationError`` if the
+        signature is invalid.
+        """
         own = [s.content for s in proof.signatures if (s.name, s.key_id) == (self.name, self.id)]
         if not own:
             return None
@@ -85,7 +93,7 @@ class Key:
 
 
 def key_of(text: str) -> Key:
-    """Read a public key in the form ``name+id+key``. Raises Damaged."""
+    """Parse a public key in the form ``name+id+key``. Raise ``VerificationError`` if it is malformed."""
     name, _, rest = text.strip().partition("+")
     key_id, _, encoded = rest.partition("+")
     content = _decoded(encoded, f"the public key {text!r}")
@@ -98,19 +106,22 @@ def key_of(text: str) -> Key:
 
 
 def is_proof(content: bytes) -> bool:
-    """True if a file is a proof of a log, perhaps a damaged one."""
+    """Check whether a file starts with the header of a log proof. The rest of the file is not validated."""
     return _text_of(content[: 4 * len(FORMAT)]).startswith(FORMAT)
 
 
 def _text_of(content: bytes) -> str:
-    """The text of a file. Windows may have changed its line ends and encoding. The signatures cover what follows from it."""
+    """Decode a proof file, undoing any changes that Windows made to its encoding and line endings.
+
+    Signatures are verified against the normalized text.
+    """
     is_wide = content.startswith((BOM_UTF16_LE, BOM_UTF16_BE))
     text = content.removeprefix(BOM_UTF8).decode("utf-16" if is_wide else "utf-8", "replace")
     return text.replace("\r\n", "\n")
 
 
 def read(content: bytes) -> Proof:
-    """Read a proof. Raises Damaged."""
+    """Parse the content of a proof file. Raise ``VerificationError`` if it is malformed."""
     text = _text_of(content)
     if found := _CONTROL.search(text):
         raise Damaged(f"there is a control character at {found.start()}")
@@ -168,7 +179,10 @@ def _signature(line: str) -> Signature:
 
 
 def root_of(entry: bytes, index: int, size: int, path: Sequence[bytes]) -> bytes:
-    """The root of a log with ``size`` entries that follows from one of them (RFC 9162, 2.1.3.2). Raises Damaged."""
+    """Compute the Merkle root of a log with ``size`` entries from one entry and its inclusion path (RFC 9162, 2.1.3.2).
+
+    Raise ``VerificationError`` if ``index`` or the length of ``path`` does not fit ``size``.
+    """
     if index >= size:
         raise Damaged(f"entry {index} is not among the first {size}")
     found, last = sha256(b"\0" + entry).digest(), size - 1
@@ -190,10 +204,11 @@ def root_of(entry: bytes, index: int, size: int, path: Sequence[bytes]) -> bytes
 def run(
     content: bytes, keys: Sequence[str], original: bytes | None = None, name: str | None = None
 ) -> tuple[bool, list[str]]:
-    """Check a proof, given as the content of its file. Returns whether it proves something, and the report.
+    """Verify the content of a proof file. Return whether the entry is proved, and the lines of the report.
 
-    ``keys``: public keys. One of the log must have signed and, if there are some of witnesses, one of these.
-    ``original``: the content of the file that the entry is about. ``name``: what it must be about.
+    ``keys`` are the trusted public keys. At least one must have signed. If both log keys and witness keys are given,
+    one of each kind must have signed. ``original`` is the content of the file whose hash the entry must contain, and
+    ``name`` is the expected name of the entry.
     """
     try:
         proof, known = read(content), [key_of(key) for key in keys]
@@ -221,12 +236,15 @@ def run(
 
 
 def _signed_at(key: Key, proof: Proof) -> datetime | None:
-    """When ``key`` has signed. A log only speaks for itself, so its key must have its name."""
+    """Return the time at which ``key`` signed the proof, or None if it did not.
+
+    A log key counts only for its own log, so its name must match the checkpoint's origin.
+    """
     return None if key.kind == LOG and key.name != proof.origin else key.signed_at(proof)
 
 
 def _hidden(name: str) -> str:
-    """The name in the log of something that is not public."""
+    """Return the SHA-256 hash that replaces the name of a non-public item in the log."""
     return sha256(name.encode()).hexdigest()
 
 
@@ -244,7 +262,7 @@ def _signers(proof: Proof, known: Sequence[Key], signed: dict[Key, datetime]) ->
 def _gaps(
     proof: Proof, known: Sequence[Key], original: bytes | None, name: str | None
 ) -> Iterator[str]:
-    """What this check leaves open."""
+    """Yield a description of each thing that this verification did not check."""
     given = {(key.name, key.id) for key in known}
     if others := sorted({s.name for s in proof.signatures if (s.name, s.key_id) not in given}):
         yield f"the signatures of {', '.join(others)}. Pass their public keys with --key."

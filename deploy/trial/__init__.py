@@ -1,1 +1,1 @@
-"""Runs the suite for trials and tests, with embedded PostgreSQL, a test issuer and a test clock."""
+"""Runs all services for trials and tests, with an embedded PostgreSQL, a development token issuer and a test clock."""

@@ -1,4 +1,4 @@
-"""Advances the test clock of a suite that ``gongyue up`` runs, over HTTP."""
+"""HTTP client that advances the test clock of an installation started by ``gongyue up``."""
 
 from pathlib import Path
 
@@ -13,7 +13,7 @@ PATIENCE_SECONDS = 600
 
 
 async def advance_embedded(days: int, data: Path) -> str:
-    """Advance the suite that ``gongyue up`` runs with the folder ``data``. Returns the new procedure time."""
+    """Advance the test clock of the ``gongyue up`` process that uses ``data``, and return the new time."""
     issuer = DevelopmentIssuer(
         data / "keys" / "issuer.json", issuer=OWN_ISSUER, environment="development"
     )

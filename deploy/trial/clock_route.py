@@ -1,4 +1,4 @@
-"""The route ``/v1/test-clock``: shows the procedure time and lets the operator advance it."""
+"""The ``/v1/test-clock`` endpoint, which returns the test clock's time and lets an operator advance it."""
 
 from datetime import timedelta
 from typing import Annotated
@@ -23,20 +23,20 @@ BODY_BYTES = 1024
 
 
 class ClockNotAdvanced(Conflict):
-    """The test clock cannot go back. It advances only after all events have been published and handled."""
+    """The test clock can only move forward, and only after all events have been published and handled."""
 
     title = Text("测试时钟未推进", "The test clock was not advanced")
 
 
 class AdvanceClock(Body):
-    """How far to advance the clock."""
+    """The amount of time by which to advance the test clock."""
 
     days: Annotated[int, Field(ge=0, le=3660)] = 0
     seconds: Annotated[int, Field(ge=0, le=86_400)] = 0
 
 
 def clock_routes(clock: TestClock, tokens: TokenVerifier) -> list[Route]:
-    """The routes: anyone may read the clock, only the operator may advance it."""
+    """Return the routes of the test clock. Reading the clock is public; advancing it requires the operator role."""
 
     async def read_clock(_: Request) -> Response:
         return JSONResponse({"object": "test_clock", "now": (await clock.now()).isoformat()})

@@ -1,4 +1,4 @@
-"""What tells the data folder of an example from that of a real association, and stops its clock while it is closed."""
+"""Marks a data directory as holding example data, and pauses the example's clock while it is not running."""
 
 import json
 import os
@@ -17,10 +17,13 @@ from shared.db.database import Database
 from shared.service import Service
 
 NOTE_SECONDS = 15
-"""How often a running example notes the time."""
+"""Interval at which a running example records a heartbeat timestamp."""
 
 MARGIN_SECONDS = 60
-"""So long an example counts as open after its last note. Its clock must not go back behind what was done since."""
+"""How long an example is assumed to have kept running after its last heartbeat.
+
+The margin ensures that the resumed clock is not earlier than any action taken after that heartbeat.
+"""
 
 _ADVANCE = text("SELECT coalesce((SELECT advance FROM test_clock), interval '0')")
 _TRACES = {
@@ -29,13 +32,14 @@ _TRACES = {
     "amendments": ("acts", "proposals", "foundings"),
     "notifications": ("acts", "circulars"),
 }
-"""The tables that show that somebody has used a suite."""
+"""The tables, by service, in which any row shows that the installation has been used."""
 
 
 class ExampleFolder:
-    """The mark of an example in the folder ``data``. Use it while this process runs the folder's PostgreSQL.
+    """The marker file that identifies the directory ``data`` as holding example data.
 
-    The mark lies among the files of PostgreSQL, so that it cannot outlast them and mark data that are restored later.
+    Use this class only while the current process runs the directory's PostgreSQL. The marker is stored among
+    PostgreSQL's files, so that it is deleted with them and cannot mislabel data that is restored later.
     """
 
     def __init__(self, data: Path) -> None:
@@ -44,36 +48,43 @@ class ExampleFolder:
 
     @property
     def is_marked(self) -> bool:
-        """True if the data are those of an example."""
+        """Whether the directory is marked as holding example data."""
         return self._file.exists()
 
     @property
     def ids(self) -> dict[str, str]:
-        """The ids that the pages of the example need. Empty until the example is complete."""
+        """The ids of the records that the example's pages need, by name. Empty until the example is fully loaded."""
         return dict(self._kept.get("ids", {}))
 
     def mark(self, ids: dict[str, str]) -> None:
-        """Mark the data as those of an example: without ``ids`` before it is filled, with them afterwards."""
+        """Mark the directory as holding example data.
+
+        Pass empty ``ids`` before loading the example, and the ids of its records afterwards.
+        """
         self._write(ids=ids)
 
     def unmark(self) -> None:
-        """Let the data count as real from now on."""
+        """Remove the marker, so that the data is treated as real data."""
         self._file.unlink(missing_ok=True)
         self._kept = {}
 
     def note_the_time(self) -> None:
-        """Call it often while the example runs: nothing can be written when it is killed or the power fails."""
+        """Record that the example is still running, at most once every ``HEARTBEAT_SECONDS``.
+
+        Call this frequently, because the stop time cannot be written when the process is killed or the power fails.
+        """
         if self.ids and abs(_now() - self._kept["open_at"]) >= NOTE_SECONDS:
             self._write(ids=self.ids)
 
     async def resume_clock(self, services: Sequence[Service]) -> None:
-        """Set the procedure clock to the time at which the example was closed. Call it before the services start."""
+        """Set the test clock back to the time at which the example was stopped. Call this before the services start."""
         seconds = self._kept.get("advance")
         if seconds is None:
             async with _connected(services[0]) as db:
                 seconds = (await db.execute(_ADVANCE)).scalar_one().total_seconds()
         seconds -= max(0, _now() - self._kept["open_at"] - MARGIN_SECONDS)
-        # There are four databases. If this is interrupted, the next start must not subtract the same time again.
+        # Save the new offset before updating the four databases, so that the downtime is not subtracted twice if the
+        # update is interrupted.
         self._write(ids=self.ids, advance=seconds)
         for service in services:
             async with _connected(service) as db:
@@ -91,11 +102,11 @@ class ExampleFolder:
 
 
 async def is_unused(services: Sequence[Service]) -> bool:
-    """True if nobody has entered anything in the suite."""
+    """Check whether the installation contains no user-entered data."""
     for service in services:
         async with _connected(service) as db:
             for table in _TRACES[service.name]:
-                if await db.scalar(text(f"SELECT EXISTS (SELECT FROM {table})")):  # noqa: S608 - our names
+                if await db.scalar(text(f"SELECT EXISTS (SELECT FROM {table})")):  # noqa: S608 - constant table names
                     return False
     return True
 

@@ -1,4 +1,4 @@
-"""Plays the demonstration (``gongyue demo``) or the example (``gongyue up --demo``) on an embedded suite."""
+"""Runs the demo (``gongyue demo``) or loads the example data (``gongyue up --demo``) on an embedded installation."""
 
 from collections.abc import Awaitable, Callable
 from pathlib import Path
@@ -30,7 +30,10 @@ async def play(
     messy: bytes | None = None,
     convention: bytes | None = None,
 ) -> None:
-    """Run all steps on a running suite. ``keys``: the folder with its keys. See ``Demo`` for the other arguments."""
+    """Run the whole demo against a running embedded installation.
+
+    ``keys`` is the directory with the installation's keys. See ``Demo`` for the other arguments.
+    """
     async with suite.client() as http:
         await Demo(
             http,
@@ -48,7 +51,7 @@ async def play(
 async def fill_example(
     suite: EmbeddedSuite, console: Console, keys: Path, convention: bytes | None = None
 ) -> dict[str, str]:
-    """Fill a running suite without members with the example association. Returns ``suite.example``."""
+    """Load the example association into a running installation that has no members, and return ``suite.example``."""
     async with suite.client() as http:
         async with MembersSystems() as systems:
             example = Example(
@@ -76,7 +79,7 @@ def _advancing(suite: EmbeddedSuite, http: httpx.AsyncClient) -> Callable[[int],
 
 
 async def hints_for_visitors(suite: EmbeddedSuite) -> str:
-    """What there is to look at, and who to look at it as."""
+    """Return the text that ``gongyue up --demo`` prints: example links and commands to get access tokens."""
     async with suite.client() as http:
         members = (await Caller(http).get("/v1/members?limit=1"))["items"]
     tries = [

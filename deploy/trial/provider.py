@@ -1,4 +1,4 @@
-"""An OpenID Connect provider for demonstrations: a visitor picks the person to sign in as. Never for production."""
+"""An OpenID Connect provider for demos, in which the visitor picks a user to sign in as. Never use it in production."""
 
 from collections.abc import Mapping, Sequence
 from html import escape
@@ -19,7 +19,10 @@ from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.settings import SuiteSettings
 
 MEMBER_HINT = "member-"
-"""A member's representative: ``member-a`` for the oldest entry in the register, ``member-b`` for the next, and so on."""
+"""Prefix of the login hints for members' representatives.
+
+``member-a`` represents the oldest entry in the member register, ``member-b`` the next, and so on.
+"""
 PEOPLE: Sequence[tuple[str, str, str]] = (
     ("member-a", "成员甲", "member A"),
     ("member-b", "成员乙", "member B"),
@@ -35,13 +38,14 @@ PEOPLE: Sequence[tuple[str, str, str]] = (
     ("authority", "主管部门", "the authority"),
     ("operator", "运维人员", "the operator"),
 )
-"""The people of the demonstration: login hint, Chinese and English name. The hint of an officer begins with the role."""
+"""The demo users as ``(login hint, Chinese name, English name)``. An officer's login hint starts with the role."""
 
 
 class DemonstrationProvider(Provider):
-    """The provider of a demonstration. ``http`` reaches the API, to find the members.
+    """An OpenID Connect provider that signs visitors in as any demo user, without authentication.
 
-    ``example``: the ids of an example association. Its members keep their hints, whoever leaves the register.
+    ``http`` is an API client for looking up members. ``example`` contains the ids of the example association. With
+    them, a login hint refers to the same member even after members leave the register.
     """
 
     def __init__(
@@ -58,15 +62,15 @@ class DemonstrationProvider(Provider):
         self._systems = Systems(self, issuer, http, self._url, frame)
 
     def routes(self) -> list[Route]:
-        """Those of every provider, and the page for systems."""
+        """Return the standard provider routes plus those of the page for connecting systems."""
         return [*super().routes(), *self._systems.routes()]
 
     async def admit(self, system: str) -> str:
-        """The system if a unit has appointed it."""
+        """Return the system's client id if a member has authorized it, or an empty string otherwise."""
         return await self._systems.admit(system)
 
     async def recognise(self, request: Request, _known: str) -> str | Response:
-        """The person in ``login_hint``. Without it, ask who signs in."""
+        """Return the ``login_hint`` query parameter, or a page for choosing a demo user if it is missing."""
         asked = dict(request.query_params)
         if hint := asked.get("login_hint"):
             return hint
@@ -78,7 +82,10 @@ class DemonstrationProvider(Provider):
         return HTMLResponse(f"{title}<ul>{''.join(links)}</ul>")
 
     async def account_of(self, person: str) -> Account:
-        """The person behind a hint. An e-mail address is the account itself, as in a list of initiating units."""
+        """Return the subject and roles for a login hint.
+
+        An e-mail address is used as the subject unchanged, as it is in the list of a convention's founding members.
+        """
         if "@" in person:
             return Account(person)
         role = person.partition("-")[0]

@@ -1,4 +1,4 @@
-"""What ``gongyue up`` does: runs the suite of a data folder, which can be that of an example."""
+"""Implements ``gongyue up``: runs all services from a data directory that holds real or example data."""
 
 import asyncio
 import sys
@@ -29,7 +29,11 @@ def run(
     is_fresh: bool,
     convention: bytes | None,
 ) -> None:
-    """Serve until Ctrl-C. ``is_fresh``: delete the example in ``data`` first. ``convention``: the text for a new example."""
+    """Run all services from the directory ``data`` until Ctrl-C.
+
+    ``is_demo`` loads the example association if there is no data yet. ``is_fresh`` deletes an existing example first.
+    ``convention`` is the convention's text for a new example.
+    """
     postgres = EmbeddedPostgres(data.absolute() / "postgres")
     try:
         postgres.start()
@@ -62,7 +66,7 @@ def run(
                 await _announce(suite, data, console, is_demo=is_demo)
                 while not server.done():
                     await asyncio.to_thread(folder.note_the_time)
-                    await asyncio.to_thread(postgres.start)  # does nothing while it runs
+                    await asyncio.to_thread(postgres.start)  # restarts PostgreSQL if it has stopped
                     await asyncio.wait([server], timeout=RESTART_SECONDS)
 
         _until_stopped(serve(), console)
@@ -77,13 +81,13 @@ def _reopen_example(
     is_demo: bool,
     is_fresh: bool,
 ) -> None:
-    """Turn an earlier example into real data, or empty it if a new one is needed."""
-    if not is_demo:  # real data may be entered from now on
+    """Convert an existing example to real data, or drop its databases if it must be loaded again."""
+    if not is_demo:  # the user may enter real data from this point on
         folder.unmark()
         console.print(
             f"The example in {data} counts as real data from now on: its clock runs on, and --fresh does not delete it."
         )
-    elif is_fresh or not folder.ids:  # or its filling was interrupted
+    elif is_fresh or not folder.ids:  # no ids: loading the example was interrupted
         folder.mark({})
         postgres.drop_databases(SERVICES)
 
@@ -92,7 +96,7 @@ async def _announce(suite: EmbeddedSuite, data: Path, console: Console, *, is_de
     key = f"Key for reading oversight reports: {data / 'keys' / AUTHORITY_KEY}"
     shown = await hints_for_visitors(suite) if is_demo else key
     async with suite.client() as http:
-        await http.get("/zh/")  # the pages prepare their forms from then on
+        await http.get("/zh/")  # the first request makes the portal build its forms
     keep_what_exists()
     console.print(f"[bold]{RUNNING}[/]\n{suite.url}\n{shown}", soft_wrap=True, highlight=False)
 
@@ -104,5 +108,5 @@ def _until_stopped(serve: Coroutine[None, None, None], console: Console) -> None
         console.print("Stopped.")
     except PostgresUnavailable as error:
         sys.exit(f"gongyue ends: {error}")
-    else:  # a service manager restarts a command that fails
+    else:  # exit with an error, so that a service manager restarts the command
         sys.exit("gongyue ends: its web server has stopped")

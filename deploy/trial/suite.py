@@ -1,4 +1,7 @@
-"""The suite of trials and tests: what ``gongyue serve`` runs, with an embedded PostgreSQL, a test issuer and a test clock."""
+"""The embedded installation for trials and tests.
+
+It runs what ``gongyue serve`` runs, with an embedded PostgreSQL, a development token issuer and a test clock.
+"""
 
 import asyncio
 import secrets
@@ -45,10 +48,10 @@ SERVICES = ("membership", "cases", "amendments", "notifications")
 
 @dataclass(frozen=True, slots=True)
 class EmbeddedSuite:
-    """A suite that is ready to start: services with migrated databases, the issuer, and the listening socket.
+    """An embedded installation that is ready to start: services with migrated databases, a token issuer and a socket.
 
-    ``example``: the ids of the example association by name, from when it is complete. Empty in any other suite.
-    ``document_of``: the OpenAPI document of an app, from which the pages make their forms.
+    ``example`` holds the ids of the example association by name once it is fully loaded, and is empty otherwise.
+    ``document_of`` returns an app's OpenAPI document, from which the portal builds its forms.
     """
 
     services: Sequence[Service]
@@ -59,11 +62,14 @@ class EmbeddedSuite:
     document_of: Callable[[FastAPI], dict[str, Any]] = lambda app: app.openapi()
 
     def client(self) -> httpx.AsyncClient:
-        """An HTTP client for the running suite."""
+        """Return an HTTP client for the running installation."""
         return httpx.AsyncClient(base_url=self.url, timeout=60, trust_env=False)
 
     def additions(self, whole: Whole) -> Trial:
-        """The test clock, and unless officers are named in the settings, people whom visitors pick."""
+        """Build the trial-only features: the test clock, the example links, and the demo's sign-in provider.
+
+        Demo users are offered only if the settings do not name any officers.
+        """
         clock = TestClock([Timed(app.state.service, app.state.database) for app in whole.apps])
         people = () if self.services[0].suite.signs_in_by_mail else PEOPLE
         example = self.example if people else {}
@@ -82,9 +88,10 @@ class EmbeddedSuite:
 def prepare(
     postgres: EmbeddedPostgres, *, port: int, keys: Path | None, is_demo: bool = False
 ) -> EmbeddedSuite:
-    """Create and migrate the services' databases, and open the listening socket. ``port`` 0 means any free port.
+    """Create and migrate the services' databases, and bind the listening socket.
 
-    ``keys`` is the folder for the issuer's key and the suite's secrets. None: new ones at each start. ``is_demo``: see ``declared``.
+    A ``port`` of 0 selects any free port. ``keys`` is the directory for the issuer's key and the other secrets; if it
+    is None, new ones are generated at each start. For ``is_demo``, see ``build_services``.
     """
     if keys is not None:
         keys.mkdir(parents=True, exist_ok=True, mode=0o700)
@@ -113,15 +120,16 @@ def prepare(
 
 @contextmanager
 def stored(data: Path, *, is_new: bool = False) -> Iterator[Sequence[Service]]:
-    """The services of the suite in the folder ``data``, to save or restore their databases. Raises PostgresUnavailable.
+    """Yield the services of the installation in the directory ``data``, for backing up or restoring their databases.
 
-    ``is_new``: create the databases. Otherwise ``gongyue up`` may run meanwhile.
+    With ``is_new``, the databases are created. Without it, ``gongyue up`` may be running at the same time. Raise
+    ``PostgresUnavailable`` if PostgreSQL cannot be started or ``data`` is not a data directory.
     """
     postgres = EmbeddedPostgres(data.absolute() / "postgres")
     if is_new:
         postgres.start()
     elif not (data / "postgres" / "pgdata").exists():
-        raise PostgresUnavailable(f"{data} is no data folder of `gongyue up`")
+        raise PostgresUnavailable(f"{data} is not a data folder of `gongyue up`")
     else:
         postgres.start_or_join()
     try:
@@ -136,7 +144,7 @@ def stored(data: Path, *, is_new: bool = False) -> Iterator[Sequence[Service]]:
 
 
 def settings_for(data: Path) -> list[str]:
-    """The settings with which a deployment goes on with the data in the folder ``data``, as lines of a shell."""
+    """Return the settings, as shell assignments, that a deployment needs to take over the data in ``data``."""
     keys = data / "keys"
     return [
         f"GONGYUE_FORMER_ISSUER={OWN_ISSUER}",
@@ -150,9 +158,10 @@ def settings_for(data: Path) -> list[str]:
 def declared(
     postgres: EmbeddedPostgres, suite: SuiteSettings, keys: Path | None, *, is_demo: bool = False
 ) -> Sequence[Service]:
-    """The services, with their databases on ``postgres`` and the secrets in ``keys``.
+    """Build the four services, with their databases on ``postgres`` and their secrets in the directory ``keys``.
 
-    Imported members get invented representatives only if somebody can be them: a demonstration, or visitors who pick a person.
+    Imported members get fictitious representatives only if those accounts are usable: in a demo (``is_demo``), or when
+    visitors sign in by picking a demo user.
     """
     return (
         membership(
@@ -191,9 +200,9 @@ def declared(
 
 @asynccontextmanager
 async def serving(suite: EmbeddedSuite) -> AsyncIterator[asyncio.Task[None]]:
-    """Serve the suite with uvicorn, in this event loop, until the block ends.
+    """Run all services with uvicorn in the current event loop until the block exits.
 
-    Yields the task of the server. If it ends earlier, the suite is not served any more.
+    Yield the server's task. If the task finishes before the block exits, the server has stopped.
     """
     async with aclosing(Whole(suite.services, suite.issuer)) as whole:
         running = server(whole.assembled(suite.additions(whole)))
@@ -228,7 +237,10 @@ def _kept_authority_key(keys: Path | None) -> str:
 
 
 def _kept(keys: Path | None, name: str) -> str:
-    """A secret of 32 random bytes in hexadecimal. It is stored in the folder ``keys`` and reused at the next start."""
+    """Return the secret stored in the file ``name`` in ``keys``, generating 32 random bytes (hex-encoded) on first use.
+
+    If ``keys`` is None, return a new secret without storing it.
+    """
     if keys is None:
         return secrets.token_hex(32)
     file = keys / name

@@ -1,4 +1,4 @@
-"""The links "try this" of the example, such as ``/en/try/vote``. Their addresses are the same in every example."""
+"""The example's "Try this" links, such as ``/en/try/vote``. Their URLs are the same in every example installation."""
 
 from collections.abc import Mapping
 from contextlib import suppress
@@ -23,7 +23,7 @@ TRIES = {
     "application": ("registrar", "applications"),
     "recount": ("", "proposals"),
 }
-"""For each link, who the visitor becomes, and the list in which its page is."""
+"""For each "Try this" link, the login hint of the user to sign in as and the portal section of the target page."""
 
 COUNTING = timedelta(minutes=1)
 
@@ -31,19 +31,22 @@ COUNTING = timedelta(minutes=1)
 def try_routes(
     example: Mapping[str, str], clock: TestClock, http: httpx.AsyncClient, issuer: DevelopmentIssuer
 ) -> list[Route]:
-    """The routes. ``example``: the ids of the example by name. While it is empty, they lead to the home page."""
+    """Return the routes of the "Try this" links.
+
+    ``example`` holds the ids of the example's records by name. While it is empty, the links redirect to the home page.
+    """
 
     async def lead(request: Request) -> Response:
         language, name = request.url.path[1:3], request.path_params["name"]
         if name not in TRIES or name not in example:
             return RedirectResponse(f"/{language}/", 303)
         person, section = TRIES[name]
-        page = f"/{language}/{section}/{example[name]}#content"  # below the menus
+        page = f"/{language}/{section}/{example[name]}#content"  # scroll past the menus
         signing_in = f"/sign-in?{urlencode({'login_hint': person, 'to': page})}"
         return RedirectResponse(signing_in if person else page, 303)
 
     async def close_ballot(request: Request) -> Response:
-        """Nobody sees a count before the close, so the visitor lets the last days pass."""
+        """Advance the test clock past the end of the example's ballot, because the tally is hidden until it closes."""
         language = request.url.path[1:3]
         if not example:
             return RedirectResponse(f"/{language}/", 303)
@@ -54,7 +57,7 @@ def try_routes(
         secretary = Caller(http, issuer.token(sub="dev:secretary", roles=[Role.SECRETARY]))
         ballot = await secretary.get(f"/v1/proposals/{example['vote']}")
         if ballot["status"] == "open":
-            with suppress(ClockRefused):  # another click was first
+            with suppress(ClockRefused):  # a concurrent request has already advanced the clock
                 await clock.advance_to(datetime.fromisoformat(ballot["closes_at"]) + COUNTING)
         return RedirectResponse(f"/{language}/proposals/{example['vote']}", 303)
 

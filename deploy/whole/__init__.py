@@ -1,1 +1,1 @@
-"""The whole suite as one process: for a small server, and for trials and tests."""
+"""Runs all services in a single process, for small servers, trials and tests."""

@@ -1,7 +1,9 @@
-"""What ``deploy/gateway/nginx.conf`` does for containers: limits for each visitor. And an early refusal if too many come.
+"""Per-client request limits and load shedding for the single-process server.
 
-A proxy on this machine ends TLS and names the visitor in ``X-Forwarded-For``. The web server believes this header only from a
-loopback address, and gives us the visitor as the client. Nothing here logs an address: oversight reports must leave no trace.
+In container deployments, ``deploy/gateway/nginx.conf`` applies the per-client limits. Here, a reverse proxy on the same
+machine terminates TLS and passes the client's address in ``X-Forwarded-For``. The web server trusts that header only
+from a loopback address, and reports its value as the ASGI client. This module never logs an address, because oversight
+reports must leave no trace.
 """
 
 import asyncio
@@ -27,28 +29,39 @@ from shared.logs import get_logger
 log = get_logger(__name__)
 
 REQUESTS = (1000, 10)
-"""So many at once, which come back in so many seconds. Many people can share an address, so this only stops floods."""
+"""Rate limit for all requests from one IP address, as ``(burst size, seconds to refill)``.
+
+Many users can share an address, so the limit is only meant to stop floods.
+"""
 
 SIGN_IN_FORMS = (600, 60)
-"""Each can send an e-mail, or try a code. Everybody at a meeting can sign in through one address."""
+"""Rate limit for sign-in form submissions from one IP address, as ``(burst size, seconds to refill)``.
+
+Each submission can send an e-mail or try a code. The limit is high enough for all attendees of a meeting to sign in
+from one address.
+"""
 
 MOST_OPEN = 200
-"""Unfinished requests of one visitor. Slow ones must not use up the connections of the process."""
+"""Maximum number of concurrent requests from one client, so that slow requests cannot exhaust the connections."""
 
 SEND_SECONDS = 30
 ALWAYS_ANSWERED = ("/livez", "/readyz", "/pages/")
-"""The health checks, and the style sheet of a page that was answered."""
+"""Path prefixes exempt from load shedding: health checks, and the style sheet of pages already served."""
 
 
 class _Stopped(Exception):
-    """The request is refused with this status."""
+    """Raised to reject the current request with the HTTP status code ``status``."""
 
     def __init__(self, status: int) -> None:
         self.status = status
 
 
 class AdmissionControl:
-    """ASGI middleware. Programs on this machine that name no visitor pass freely: ``gongyue check``, monitoring, trials."""
+    """ASGI middleware that enforces rate limits, request body limits and a limit on concurrent requests.
+
+    Local requests that did not come through a proxy are exempt, such as those of ``gongyue check``, monitoring and
+    trials.
+    """
 
     def __init__(
         self, app: ASGIApp, slots: Slots | None = None, body_seconds: float = FIRST_SECONDS
@@ -58,7 +71,6 @@ class AdmissionControl:
         self._open = Counter[str]()
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """Handle one ASGI connection."""
         visitor = visitor_of(scope) if scope["type"] == "http" else None
         if visitor is None:
             await self._app(scope, receive, send)
@@ -78,7 +90,7 @@ class AdmissionControl:
                 del self._open[visitor]
 
     async def _let_in(self, scope: Scope, visit: "_Visit", visitor: str) -> None:
-        path = scope["path"].rstrip("\n")  # a route also takes its path with this at the end
+        path = scope["path"].rstrip("\n")  # a route also matches its path with a trailing newline
         signs_in = scope["method"] == "POST" and path == f"{PREFIX}/authorize"
         self._count(visitor, signs_in=signs_in)
         if path == "/metrics":
@@ -86,10 +98,11 @@ class AdmissionControl:
         await visit.read_ahead()
         if not path.startswith(ALWAYS_ANSWERED):
             await visit.enter(lambda: self._slot(visitor))
-        if signs_in:  # it costs little, but waits for the mail server
+        if signs_in:  # sign-in uses little CPU, but waits for the mail server
             visit.leave()
         headers = [header for header in scope["headers"] if header[0] != b"x-real-ip"]
-        if path.startswith(f"{PREFIX}/"):  # so that nobody uses up the codes of somebody else
+        # So that one client cannot use up another's sign-in codes.
+        if path.startswith(f"{PREFIX}/"):
             headers.append((b"x-real-ip", visitor.encode()))
         await self._app({**scope, "headers": headers}, visit.receive, visit.send)
 
@@ -114,9 +127,10 @@ class AdmissionControl:
 
 
 def visitor_of(scope: Scope) -> str | None:
-    """The IP address under which a request is counted. None for a program on this machine.
+    """Return the normalized IP address used for rate limiting, or None for a local, unproxied request.
 
-    ``Forwarded`` shows that a proxy has passed the request on. Its address is not believed, because Caddy leaves it as visitors send it.
+    The ``Forwarded`` header only shows that the request was proxied. The address in it is not trusted, because Caddy
+    passes it on from the client unchanged.
     """
     client = (scope.get("client") or ("",))[0]
     try:
@@ -130,7 +144,10 @@ def visitor_of(scope: Scope) -> str | None:
 
 
 class _Visit:
-    """A request and its answer. It has no place while it waits for the visitor, so slow ones keep nobody out."""
+    """Wraps one request's ASGI ``receive`` and ``send`` to enforce body limits and manage its concurrency slot.
+
+    The request holds no slot while it waits for the client, so slow clients cannot block others.
+    """
 
     def __init__(self, scope: Scope, receive: Receive, send: Send, seconds: float) -> None:
         self._scope, self._receive, self._send = scope, receive, send
@@ -141,7 +158,10 @@ class _Visit:
         self._slot: Slot | None = None
 
     async def read_ahead(self) -> None:
-        """Read the body, or the beginning of a large one. Raises _Stopped and ClientDisconnect."""
+        """Buffer the request body, or the start of a large one.
+
+        Raise ``_Rejected`` if the body is too large or too slow, and ``ClientDisconnect`` if the client disconnects.
+        """
         if int(Headers(scope=self._scope).get("content-length", 0)) > MOST_BYTES:
             raise _Stopped(413)
         pieces = bytearray()
@@ -154,16 +174,19 @@ class _Visit:
         self._ahead = {"type": "http.request", "body": bytes(pieces), "more_body": more}
 
     async def enter(self, take: Callable[[], Awaitable[Slot]]) -> None:
-        """Wait for a place. Raises _Stopped."""
+        """Wait for a concurrency slot. Raise ``_Rejected`` if the server is overloaded."""
         self._take, self._slot = take, await take()
 
     def leave(self) -> None:
-        """Free the place, if it has one."""
+        """Release the request's concurrency slot, if it holds one."""
         if self._slot:
             self._slot.leave()
 
     async def receive(self) -> Message:
-        """The next piece for the app. It learns of a refusal as if the visitor had gone, so it does nothing."""
+        """Return the next ASGI message for the app.
+
+        A rejected request appears to the app as a client disconnect, so that the app does not process it.
+        """
         if message := self._ahead:
             self._ahead = None
             return message
@@ -174,7 +197,7 @@ class _Visit:
         return await self._more_of_a_large_body()
 
     async def send(self, message: Message) -> None:
-        """Send a part of the app's answer. Raises ClientDisconnect if the visitor does not take it."""
+        """Send an ASGI response message. Raise ``ClientDisconnect`` if the client does not read it in time."""
         if self._is_refused:
             return
         self._is_answered = True
@@ -187,7 +210,7 @@ class _Visit:
             raise ClientDisconnect from None
 
     async def refuse(self, status: int) -> None:
-        """Answer in place of the app."""
+        """Send an error response with ``status``, and discard anything that the app sends afterwards."""
         self._is_refused = True
         await refusal(self._scope, status)(self._scope, self._receive, self._send)
 
@@ -203,7 +226,11 @@ class _Visit:
         return message
 
     async def _next_piece(self) -> Message:
-        """A body can pause for some seconds, and must keep the lowest speed of the API. Only waiting for it counts."""
+        """Receive the next chunk of the request body, enforcing the size limit and the minimum upload speed.
+
+        The client may pause for a few seconds, but must sustain the API's minimum speed. Only the time spent waiting
+        for the client counts.
+        """
         clock = asyncio.get_running_loop().time
         begun = clock()
         try:

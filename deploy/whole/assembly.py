@@ -1,7 +1,7 @@
-"""Puts the services, the provider and the pages together in one app.
+"""Combines the services, the sign-in provider and the portal into one ASGI app.
 
-Settings, tokens, rights and guards are those of a deployment in containers. Only the bus is in the process: events are durable in
-the databases, and go on where they were after a crash.
+Settings, tokens, permissions and safety checks are the same as in a container deployment. Only the event bus differs:
+it is in memory. Events are stored in the databases, so their delivery resumes after a crash.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -29,14 +29,18 @@ from shared.service import Service, create_app
 from shared.settings import SuiteSettings
 
 INSIDE = "http://inside"
-"""What the pages call the address of this process."""
+"""Placeholder base URL for the portal's in-process requests to the API."""
 
 ASK_SECONDS = 5
 
 
 @dataclass(frozen=True, slots=True)
 class Trial:
-    """What trials and tests add. ``provider``: where people sign in if they do not by e-mail. For the rest, see ``Portal``."""
+    """Extra routes and portal options for trials and tests.
+
+    ``provider`` is the sign-in provider to use when e-mail sign-in is not configured. See ``Portal`` for the other
+    fields.
+    """
 
     routes: Sequence[BaseRoute] = ()
     provider: Provider | None = None
@@ -46,9 +50,10 @@ class Trial:
 
 
 class Whole:
-    """The apps of ``services``. ``signer``: signs the tokens, unless another provider does. Close it after use.
+    """Builds a single ASGI app from all ``services``. Call ``aclose()`` after use.
 
-    ``api``: a client that reaches all of it without a connection, once it is assembled.
+    ``signer`` signs the access tokens, and is None if an external provider issues them. ``api`` is an in-process HTTP
+    client for the combined app, usable after ``build_app()`` has been called.
     """
 
     _host: Host
@@ -62,12 +67,12 @@ class Whole:
         self.api = httpx.AsyncClient(
             transport=httpx.ASGITransport(self._inside),
             base_url=INSIDE,
-            headers={"Accept-Encoding": "identity"},  # packing and unpacking would only take time
+            headers={"Accept-Encoding": "identity"},  # in-process compression only wastes time
         )
         self._to_provider = self.api if signer else _outside(self._suite)
 
     def assembled(self, trial: Trial | None = None) -> ASGIApp:
-        """The app that a server runs."""
+        """Build the combined ASGI app, wrapped in admission control."""
         trial, suite, signer = trial or Trial(), self._suite, self._signer
         provider = self._by_mail(signer) if signer and suite.signs_in_by_mail else trial.provider
         self.pages = Portal(
@@ -86,7 +91,7 @@ class Whole:
         return AdmissionControl(self._host)
 
     async def aclose(self) -> None:
-        """Close its clients."""
+        """Close the HTTP clients."""
         await self.api.aclose()
         await self._to_provider.aclose()
 
@@ -96,10 +101,10 @@ class Whole:
         return SignInByMail(signer, self._suite, mail, self.api)
 
     async def _inside(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """Calls from inside do not pass the door: the visitor for whom they are made has."""
+        """Handle an in-process request without admission control, which the original request has passed."""
         try:
             await self._host(scope, receive, send)
-        except Exception as error:  # for the pages, this is a connection that breaks
+        except Exception as error:  # the portal handles this like a broken connection
             raise httpx.TransportError(type(error).__name__) from error
 
 
@@ -108,7 +113,7 @@ def _outside(suite: SuiteSettings) -> httpx.AsyncClient:
 
 
 def _verifier(suite: SuiteSettings, signer: Signer | None) -> TokenVerifier:
-    """Asks the provider for its keys, and ``signer`` without a connection."""
+    """Create the token verifier, with public keys from ``signer`` in-process or from the external provider."""
     return TokenVerifier(
         issuer=suite.trusted_issuer,
         jwks_url=f"{INSIDE}{JWKS_PATH}" if signer else suite.jwks_url,

@@ -1,4 +1,4 @@
-"""Runs the apps of all services in one process and routes each request by the first segments of its path."""
+"""Dispatches requests to the services' apps in one process, by the first two segments of the path."""
 
 from collections.abc import AsyncIterator, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
@@ -17,9 +17,9 @@ from shared.kernel.errors import errors_in
 
 
 class Host:
-    """ASGI app that passes ``/v1/{path}`` and ``/operations/{service}`` to the service's app.
+    """ASGI app that dispatches ``/v1/{path}`` and ``/operations/{service}`` to the app of the responsible service.
 
-    It answers other paths itself: documentation, health checks and ``own_routes``.
+    It serves all other paths itself: the documentation, the health checks and ``own_routes``.
     """
 
     def __init__(self, apps: Sequence[FastAPI], own_routes: Sequence[BaseRoute] = ()) -> None:
@@ -45,7 +45,6 @@ class Host:
         self._own.add_exception_handler(Exception, _on_error)
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """Handle one ASGI connection."""
         if scope["type"] != "http":
             await self._own(scope, receive, send)
             return

@@ -1,4 +1,4 @@
-"""What ``gongyue serve`` does: runs the whole suite with the settings of a deployment."""
+"""Implements ``gongyue serve``: runs all services in one process with production settings."""
 
 import asyncio
 import sys
@@ -23,7 +23,10 @@ TRIES_FOR_A_LINE = 30
 
 
 def run(key_file: Path, host: str, port: int) -> None:
-    """Serve until SIGTERM. Ends with a sentence if production refuses a setting or a database."""
+    """Run all services until SIGTERM.
+
+    Exit with a one-line error message if a setting or a database is not fit for production.
+    """
     with ending_if_refused():
         declared = services()
         suite = declared[0].suite
@@ -45,25 +48,29 @@ def run(key_file: Path, host: str, port: int) -> None:
     async def serve() -> None:
         async with aclosing(whole):
             await _wait_for_databases(declared)
-            await whole.pages.learn()  # not at the first visit
+            await whole.pages.learn()  # so that the first visitor need not wait
             keep_what_exists()
             await running.serve()
 
     with ending_if_refused():
-        # uvloop accepts one connection in each round. Under overload, the others would wait where the door cannot refuse them.
+        # Do not use uvloop: it accepts only one connection per loop iteration. Under overload, the others would queue
+        # where admission control cannot reject them.
         asyncio.run(serve())
-    sys.exit("gongyue ends: its web server has stopped")  # a signal ends the process before this
+    sys.exit("gongyue ends: its web server has stopped")  # not reached after a signal
 
 
 def _signer(key_file: Path, issuer: str, audience: str) -> Signer:
     try:
         return Signer(key_file, issuer=issuer, audience=audience)
     except OSError as error:
-        raise ValueError(f"it cannot use the key file {key_file}: {error.strerror}") from None
+        raise ValueError(f"cannot use the key file {key_file}: {error.strerror}") from None
 
 
 async def _wait_for_databases(declared: Sequence[Service]) -> None:
-    """Wait while PostgreSQL is away, as after the start of the machine. Raises ValueError if waiting does not help."""
+    """Wait until every service's database is reachable, for example after a reboot.
+
+    Raise ``ValueError`` for errors that retrying cannot fix.
+    """
     for service in declared:
         tries = 0
         while not await _is_there(service):

@@ -1,4 +1,7 @@
-"""The answers of the door. As at the gateway, programs get a problem document (RFC 9457), and people get a sentence."""
+"""Error responses of admission control.
+
+As at the gateway, API clients get a problem document (RFC 9457) and browsers get a short HTML page.
+"""
 
 from starlette.datastructures import Headers
 from starlette.responses import HTMLResponse, JSONResponse, Response
@@ -44,7 +47,7 @@ _PAGE = """\
 
 
 def refusal(scope: Scope, status: int) -> Response:
-    """The answer to a request of which nothing was done."""
+    """Build the error response for a request that was rejected unprocessed: HTML for browsers, otherwise JSON."""
     phrase, zh, en = _TEXTS[status]
     headers = {"Cache-Control": "no-store", **_HEADERS.get(status, {})}
     if not prefers(Headers(scope=scope).get("accept"), "text/html"):

@@ -1,6 +1,7 @@
-"""Lets only a few requests work at the same time.
+"""Limits the number of requests that are processed concurrently.
 
-More at once would not be faster: they would all wait for the processor and for database connections, until all of them fail.
+Higher concurrency would not be faster: all requests would compete for the CPU and for database connections until they
+all fail.
 """
 
 import asyncio
@@ -9,26 +10,33 @@ from collections.abc import Callable
 
 PLACES = 8
 MOST_WAITING = 64
-"""Visitors, who can each have several requests. A small server answers so many in a second or two."""
+"""Maximum number of clients waiting for a slot, each possibly with several requests.
+
+A small server can serve this many in a second or two.
+"""
 
 PATIENCE_SECONDS = 5.0
 LEASE_SECONDS = 2.0
-"""A request that takes longer waits for something else, such as a lock or another server. It goes on, but frees its place."""
+"""Maximum time for which a request holds a slot.
+
+A request that takes longer is waiting for something else, such as a lock or another server. It continues, but its slot
+is released.
+"""
 
 
 class Busy(Exception):
-    """There is no place, and there will be none soon."""
+    """No concurrency slot is free, and none is expected to become free soon."""
 
 
 class Slot:
-    """The place of one request. It can be left more than once."""
+    """A concurrency slot held by one request. It is released automatically after ``seconds``."""
 
     def __init__(self, give_back: Callable[[], None], seconds: float) -> None:
         self._give_back: Callable[[], None] | None = give_back
         self._lease = asyncio.get_running_loop().call_later(seconds, self.leave)
 
     def leave(self) -> None:
-        """Let the next request in."""
+        """Release the slot for the next waiting request. Further calls have no effect."""
         give_back, self._give_back = self._give_back, None
         if give_back:
             self._lease.cancel()
@@ -36,7 +44,7 @@ class Slot:
 
 
 class Slots:
-    """Visitors take turns, so that one with many requests delays only its own."""
+    """A pool of concurrency slots, granted round-robin so that a client with many requests delays only its own."""
 
     def __init__(
         self, most: int = PLACES, patience: float = PATIENCE_SECONDS, lease: float = LEASE_SECONDS
@@ -45,7 +53,10 @@ class Slots:
         self._lines: dict[str, deque[asyncio.Future[None]]] = {}
 
     async def take(self, visitor: str) -> Slot:
-        """Wait for a place. Raises Busy: at once if too many wait, else when patience ends."""
+        """Wait for a free slot and return it.
+
+        Raise ``Busy`` immediately if too many clients are waiting, or once the wait times out.
+        """
         if self._free:
             self._free -= 1
         elif visitor not in self._lines and len(self._lines) >= MOST_WAITING:
@@ -65,7 +76,7 @@ class Slots:
         try:
             await turn
         except asyncio.CancelledError:
-            if not turn.cancelled():  # its turn came at the same moment
+            if not turn.cancelled():  # the slot was granted just as the wait was canceled
                 self._give_back()
             elif turn in line:
                 line.remove(turn)
@@ -79,7 +90,7 @@ class Slots:
             line = self._lines.pop(visitor)
             turn = line.popleft()
             if line:
-                self._lines[visitor] = line  # behind all others
+                self._lines[visitor] = line  # move the client to the back of the queue
             if not turn.cancelled():
                 turn.set_result(None)
                 return
