@@ -1,4 +1,4 @@
-"""The routes for webhook endpoints, the delivery log and event types, and the webhooks in the OpenAPI document."""
+"""Routes for webhook endpoints, the delivery log and event types, and the OpenAPI definitions of the webhooks."""
 
 from typing import Annotated, Any
 
@@ -57,19 +57,21 @@ from shared.kernel.lifecycle import NotAllowedNow
 
 
 class EndpointsContext(NotificationsContext):
-    """Shows endpoints."""
+    """Request context for the webhook endpoint and delivery routes, with helpers that build their responses."""
 
     @property
     def target_rules(self) -> TargetRules:
-        """The addresses to which webhooks can go."""
+        """The deployment's rules for which URLs may receive webhooks."""
         return self.settings.target_rules(self.suite)
 
     def endpoint(self, endpoint: Endpoint) -> EndpointOut:
-        """An endpoint without its secret."""
+        """Build the response for a webhook endpoint, without its secret, and set the ETag."""
         return self.versioned(EndpointOut.of(endpoint, self.url), endpoint.version)
 
     def issued(self, issued: Issued) -> IssuedSecretOut:
-        """An endpoint with its new secret."""
+        """Build the response for a webhook endpoint with its new secret, and set the ETag and
+        ``Cache-Control: no-store``.
+        """
         shown = IssuedSecretOut.issued(issued, self.url)
         return self.once(self.versioned(shown, issued.endpoint.version))
 
@@ -90,19 +92,20 @@ router = APIRouter(
 )
 
 
-@router.post("", status_code=201, summary="Register an endpoint")
+@router.post("", status_code=201, summary="Register a webhook endpoint")
 @declares(
     ChecksTooOften, EventTypeUnknown, TargetRefused, TooManyEndpoints, etag=True, location=True
 )
 async def register_endpoint(
     body: RegisterEndpoint, ctx: CurrentEndpointsContext
 ) -> IssuedSecretOut:
-    """The secret is shown only once. The ownership check starts at once: the receiver must return a challenge.
+    """Register a URL to receive your unit's webhooks, and start its ownership check.
 
-    The robot of a group posts a code instead. Send it to `confirmation`.
+    The signing secret is shown only once. To pass the ownership check, the receiver must return the challenge that is
+    sent to it. A group chat robot posts a code to its group instead; submit that code to `confirmation`.
 
-    The response is not stored, because it contains a secret. So a repeated request registers another endpoint, even with
-    the same `Idempotency-Key`.
+    The response contains a secret and is therefore not stored. Repeating the request registers another endpoint, even
+    with the same `Idempotency-Key`.
     """
     issued = await endpoints.register_endpoint(
         ctx.tx,
@@ -116,9 +119,9 @@ async def register_endpoint(
     return ctx.created(ctx.issued(issued))
 
 
-@router.get("", summary="The endpoints of your unit")
+@router.get("", summary="List your unit's webhook endpoints")
 async def list_endpoints(ctx: CurrentEndpointsContext, pager: CurrentPager) -> Page[EndpointOut]:
-    """Oldest first."""
+    """Return your unit's webhook endpoints, oldest first."""
     return await pager.page(
         ctx.db,
         endpoints_store.OF_MEMBER,
@@ -127,20 +130,23 @@ async def list_endpoints(ctx: CurrentEndpointsContext, pager: CurrentPager) -> P
     )
 
 
-@router.get("/{endpoint_id}", summary="One endpoint")
+@router.get("/{endpoint_id}", summary="Get a webhook endpoint")
 async def read_endpoint(endpoint_id: EndpointId, ctx: CurrentEndpointsContext) -> EndpointOut:
-    """The secret is not shown again."""
+    """Return one of your unit's webhook endpoints. The signing secret is not included."""
     return ctx.endpoint(await endpoints_store.get_endpoint(ctx.db, endpoint_id, ctx.own_member))
 
 
-@router.patch("/{endpoint_id}", summary="Change an endpoint")
+@router.patch("/{endpoint_id}", summary="Update a webhook endpoint")
 @declares(ChecksTooOften, EventTypeUnknown, NotAllowedNow, TargetRefused, etag=True)
 async def change_endpoint(
     endpoint_id: EndpointId, body: ChangeEndpoint, expected: IfMatch, ctx: CurrentEndpointsContext
 ) -> EndpointOut:
-    """A new `target_url` needs an ownership check. Webhooks wait until it succeeds. The secret does not change.
+    """Change a webhook endpoint's URL, description or event filters.
 
-    Events from the time when the endpoint was `disabled` are sent only after `recovery`.
+    A new `target_url` starts an ownership check, and webhooks are queued until the check succeeds. The signing secret
+    does not change.
+
+    Events that occurred while the endpoint was `disabled` are sent only if you request a `recovery`.
     """
     changed = await endpoints.change_endpoint(
         ctx.tx,
@@ -155,16 +161,16 @@ async def change_endpoint(
     return ctx.endpoint(changed)
 
 
-@router.delete("/{endpoint_id}", status_code=204, summary="Delete an endpoint")
+@router.delete("/{endpoint_id}", status_code=204, summary="Delete a webhook endpoint")
 @declares(NotAllowedNow)
 async def delete_endpoint(
     endpoint_id: EndpointId, expected: IfMatch, ctx: CurrentEndpointsContext
 ) -> None:
-    """This also deletes its secrets and its delivery log. Notices stay in the inbox."""
+    """Delete a webhook endpoint with its secrets and its delivery log. Notices remain in the inbox."""
     await endpoints.delete_endpoint(ctx.tx, endpoint_id, ctx.actor, expected)
 
 
-@router.post("/{endpoint_id}/secret-rotation", summary="Replace the secret")
+@router.post("/{endpoint_id}/secret-rotation", summary="Rotate a webhook endpoint's signing secret")
 @declares(NotAllowedNow, etag=True)
 async def rotate_secret(
     endpoint_id: EndpointId,
@@ -172,9 +178,10 @@ async def rotate_secret(
     ctx: CurrentEndpointsContext,
     body: RotateSecret | None = None,
 ) -> IssuedSecretOut:
-    """The new secret is shown only once. For 24 hours, webhooks are also signed with the old secret, unless `compromised`.
+    """Generate a new signing secret for a webhook endpoint. The new secret is shown only once.
 
-    At most two old secrets stay valid. The response is not stored, so a repeated request creates another secret.
+    For 24 hours, webhooks are also signed with the old secret, unless `compromised` is true. At most two old secrets
+    remain valid. The response is not stored, so repeating the request generates another secret.
     """
     rotated = await endpoints.rotate_secret(
         ctx.tx,
@@ -190,16 +197,16 @@ async def rotate_secret(
 @router.post(
     "/{endpoint_id}/test-event",
     status_code=202,
-    summary="Send a test event",
+    summary="Send a test event to a webhook endpoint",
     dependencies=[Depends(Quota(per_hour=60))],
 )
 @declares(EventTypeUnknown, NotAllowedNow)
 async def send_test_event(
     endpoint_id: EndpointId, ctx: CurrentEndpointsContext, body: SendTestEvent | None = None
 ) -> TestEventOut:
-    """The endpoint must be active. Its filters do not apply. The event has `test: true`, and its data is invented.
+    """Queue a webhook with sample data and `test: true` for an active endpoint, regardless of its event filters.
 
-    Without a body, it is an event of the type `notifications.circular.issued.v1`.
+    Without a request body, the event type is `notifications.circular.issued.v1`.
     """
     type = body.type if body else CIRCULAR_ISSUED
     webhook_id = await endpoints.send_test_event(ctx.tx, endpoint_id, ctx.actor, type)
@@ -213,44 +220,49 @@ async def send_test_event(
 @router.post(
     "/{endpoint_id}/recovery",
     status_code=202,
-    summary="Send all webhooks since an instant again",
+    summary="Resend all webhooks since a given time",
     dependencies=[Depends(Quota(per_hour=10))],
 )
 @declares(NotAllowedNow, etag=True)
 async def recover_endpoint(
     endpoint_id: EndpointId, body: RecoverEndpoint, expected: IfMatch, ctx: CurrentEndpointsContext
 ) -> EndpointOut:
-    """Also those that wait for their next attempt, and those from when the endpoint was disabled, if they match its filters. They have the same `webhook-id` as before.
+    """Resend all webhooks since a given time or delivery to an endpoint, each with its original `webhook-id`.
 
-    `is_recovering` is true until all of them are in the delivery log. Messages are kept as long as the delivery log, whose period the operator sets (90 days by default).
+    This includes webhooks that are waiting for a retry and events that occurred while the endpoint was disabled, if
+    they match its event filters.
+
+    `is_recovering` is true until all of them have been added to the delivery log. Events are retained as long as the
+    delivery log, whose retention period the operator sets (90 days by default).
     """
     return ctx.endpoint(
         await endpoints.recover_endpoint(ctx.tx, endpoint_id, ctx.actor, body.since, expected)
     )
 
 
-@router.post("/{endpoint_id}/enabling", summary="Start another ownership check")
+@router.post("/{endpoint_id}/enabling", summary="Re-enable a webhook endpoint")
 @declares(ChecksTooOften, NotAllowedNow, etag=True)
 async def enable_endpoint(
     endpoint_id: EndpointId, expected: IfMatch, ctx: CurrentEndpointsContext
 ) -> EndpointOut:
-    """For use after a failed check, or after the receiver answered 410. If it succeeds, waiting webhooks are delivered.
+    """Start a new ownership check, for example after a failed check or after the receiver returned 410.
 
-    Events from the time when the endpoint was `disabled` are not sent. Read them in the inbox and the member's history.
+    If the check succeeds, pending webhooks are delivered. Events that occurred while the endpoint was `disabled` are
+    not sent; you can read them in the inbox and in the member's history.
     """
     return ctx.endpoint(await endpoints.enable_endpoint(ctx.tx, endpoint_id, ctx.actor, expected))
 
 
 @router.post(
     "/{endpoint_id}/confirmation",
-    summary="Enter the code that was posted to the group",
+    summary="Activate a group chat robot with its code",
     dependencies=[Depends(Quota(per_hour=30))],
 )
 @declares(GroupCodeWrong, NotAllowedNow, etag=True)
 async def confirm_endpoint(
     endpoint_id: EndpointId, body: ConfirmEndpoint, expected: IfMatch, ctx: CurrentEndpointsContext
 ) -> EndpointOut:
-    """For the robot of a group. Notices then arrive in the group."""
+    """Submit the verification code that a group chat robot posted to its group. The group then receives notices."""
     return ctx.endpoint(
         await endpoints.confirm_endpoint(ctx.tx, endpoint_id, ctx.actor, expected, body.group_code)
     )
@@ -260,7 +272,10 @@ BOUNCE_BYTES = 1024 * 1024
 FIRST = f"whm_{'0' * ID_DIGITS}"
 
 WATCHERS = role(Role.OPERATOR, Role.SECRETARY, Role.REGISTRAR)
-"""The secretary sends notices, the registrar asks members for another address, and the operator mends the mail server."""
+"""Access rule for the staff who monitor deliveries.
+
+The secretary sends notices, the registrar asks members for a new address, and the operator fixes the mail server.
+"""
 
 deliveries_router = APIRouter(
     prefix="/v1", tags=["Read the webhook delivery log"], route_class=ServiceRoute
@@ -272,19 +287,20 @@ DeliveryId = Annotated[str, id_path("dlv")]
 @deliveries_router.get(
     "/webhook-endpoints/{endpoint_id}/deliveries",
     dependencies=[Depends(OWNERS)],
-    summary="An endpoint's deliveries, latest first",
+    summary="List a webhook endpoint's deliveries",
 )
 async def list_deliveries(
     endpoint_id: EndpointId,
     ctx: CurrentEndpointsContext,
     pager: CurrentPager,
     status: Annotated[
-        DeliveryStatus | None, Query(description="Only deliveries with this status.")
+        DeliveryStatus | None, Query(description="Return only deliveries with this status.")
     ] = None,
 ) -> Page[DeliveryOut]:
-    """Pending deliveries are kept while the endpoint is not active.
+    """Return the delivery log of a webhook endpoint, newest first.
 
-    Delivered and failed ones are deleted after the period that the operator has set (90 days by default).
+    Pending deliveries are retained while the endpoint is not active. Successful and failed deliveries are deleted after
+    the retention period that the operator sets (90 days by default).
     """
     page = await pager.page(
         ctx.db,
@@ -294,7 +310,7 @@ async def list_deliveries(
         member_id=ctx.own_member,
         status=status,
     )
-    if not page.items:  # 404 if there is no such endpoint
+    if not page.items:  # raises NotFound if the endpoint does not exist
         await endpoints_store.get_endpoint(ctx.db, endpoint_id, ctx.own_member)
     return page
 
@@ -303,10 +319,13 @@ async def list_deliveries(
     "/deliveries/{delivery_id}/redelivery",
     dependencies=[Depends(OWNERS)],
     status_code=202,
-    summary="Send a webhook again",
+    summary="Resend a webhook",
 )
 async def redeliver(delivery_id: DeliveryId, ctx: CurrentEndpointsContext) -> DeliveryOut:
-    """It has the same `webhook-id` as before. A webhook that waits for its next attempt is sent now, unless it is an ownership check."""
+    """Send a webhook again with its original `webhook-id`.
+
+    A webhook that is waiting for a retry is sent immediately, unless it is an ownership check.
+    """
     (row, *_) = await delivery_log.get_attempts(ctx.tx, delivery_id, ctx.own_member)
     await recovery.deliver_again(ctx.tx, delivery_id, row.endpoint_id)
     (row, *_) = await delivery_log.get_attempts(ctx.tx, delivery_id, ctx.own_member)
@@ -314,20 +333,23 @@ async def redeliver(delivery_id: DeliveryId, ctx: CurrentEndpointsContext) -> De
 
 
 @deliveries_router.get(
-    "/events", dependencies=[Depends(OWNERS)], summary="Read events instead of receiving them"
+    "/events", dependencies=[Depends(OWNERS)], summary="List your unit's events (webhook polling)"
 )
 async def list_events(
     ctx: CurrentEndpointsContext,
     after: Annotated[
-        str, Query(pattern=id_pattern("whm"), description="`next` of the previous response.")
+        str,
+        Query(pattern=id_pattern("whm"), description="The `next` value of the previous response."),
     ] = FIRST,
     limit: Annotated[int, Query(ge=1, le=MOST)] = DEFAULT_LIMIT,
 ) -> EventsOut:
-    """The bodies that webhooks have, for all events that concern your unit, oldest first.
+    """Return the webhook payloads of all events that concern your unit, oldest first. Poll this instead of receiving
+    webhooks.
 
-    A system gets all events. A person gets only those whose `url` the mandate allows to read.
+    A system client gets all events. A person gets only the events whose `url` their mandate allows them to read.
 
-    They go back as far as the delivery log, whose period the operator sets (90 days by default). Ask again with `next` for later events. It stays the same while there are none.
+    Events are retained as long as the delivery log, whose retention period the operator sets (90 days by default). To
+    get later events, pass `next` as `after`. `next` does not change while there are no new events.
     """
     rows = await ctx.db.rows(
         recovery.EVENTS,
@@ -344,39 +366,41 @@ async def list_events(
 @deliveries_router.get(
     "/receivers",
     dependencies=[Depends(WATCHERS)],
-    summary="How deliveries succeed at each endpoint",
+    summary="List delivery statistics for all endpoints",
 )
 async def list_receivers(
     ctx: CurrentEndpointsContext,
     pager: CurrentPager,
     failing: Annotated[
-        bool, Query(description="Only endpoints that are disabled or whose last attempt failed.")
+        bool,
+        Query(description="Return only endpoints that are disabled or whose last attempt failed."),
     ] = False,
 ) -> Page[ReceiverOut]:
-    """Webhook endpoints and contact addresses of all members, with their deliveries of the last seven days."""
+    """Return all members' webhook endpoints and contact addresses, with delivery statistics for the last seven days."""
     return await pager.page(ctx.db, delivery_log.receivers(only_failing=failing), ReceiverOut.of)
 
 
 @deliveries_router.get(
     "/receivers/{endpoint_id}",
     dependencies=[Depends(WATCHERS)],
-    summary="How deliveries succeed at one endpoint",
+    summary="Get delivery statistics for an endpoint",
 )
 async def read_receiver(endpoint_id: EndpointId, ctx: CurrentEndpointsContext) -> ReceiverOut:
-    """A webhook endpoint or the contact address of a member."""
+    """Return the status and recent delivery statistics of a member's webhook endpoint or contact address."""
     return ReceiverOut.of(await delivery_log.get_receiver(ctx.db, endpoint_id))
 
 
 @deliveries_router.post(
     "/receivers/{endpoint_id}/enabling",
     dependencies=[Depends(WATCHERS)],
-    summary="Send e-mail to a contact address again",
+    summary="Re-enable a disabled contact e-mail address",
 )
 @declares(NotAllowedNow)
 async def enable_receiver(endpoint_id: EndpointId, ctx: CurrentEndpointsContext) -> ReceiverOut:
-    """For a contact address that was disabled, after the member or the mail server has mended the fault.
+    """Resume e-mail to a disabled contact address, after the problem has been fixed by the member or at the mail
+    server.
 
-    Waiting e-mail is sent. The response is 404 for a webhook endpoint, which only its owner can enable.
+    Pending e-mails are sent. Returns 404 for a webhook endpoint, which only its owner can enable.
     """
     await enable_address(ctx.tx, endpoint_id)
     return await read_receiver(endpoint_id, ctx)
@@ -386,12 +410,14 @@ async def enable_receiver(endpoint_id: EndpointId, ctx: CurrentEndpointsContext)
     "/receivers/bounces",
     dependencies=[Depends(role(Role.OPERATOR)), Depends(BodyRule(BOUNCE_BYTES, media_types=()))],
     status_code=204,
-    summary="Report an e-mail that came back",
+    summary="Report a bounced e-mail",
 )
 async def take_bounce(ctx: CurrentEndpointsContext, request: Request) -> None:
-    """Let your mail server send its delivery reports here (RFC 3464).
+    """Process a bounce message (an RFC 3464 delivery status notification). Configure your mail server to post them
+    here.
 
-    Addresses that do not exist are disabled, and the registrars hear of them. Other reasons are logged and count in the metric `mail_refused`.
+    Addresses that do not exist are disabled, and the registrars are notified. Bounces for other reasons are logged and
+    counted in the `mail_refused` metric.
     """
     await deliveries.take_bounce(ctx.tx, await request.body())
 
@@ -399,12 +425,12 @@ async def take_bounce(ctx: CurrentEndpointsContext, request: Request) -> None:
 @deliveries_router.get(
     "/deliveries/{delivery_id}",
     dependencies=[Depends(OWNERS)],
-    summary="A delivery with every attempt",
+    summary="Get a webhook delivery and its attempts",
 )
 async def read_delivery(delivery_id: DeliveryId, ctx: CurrentEndpointsContext) -> DeliveryDetailOut:
-    """The request body, and the result of each attempt.
+    """Return a webhook delivery with its request body and the result of each attempt.
 
-    An attempt includes the start of the response, except for endpoints in private networks.
+    Each attempt includes the beginning of the response body, unless the endpoint is in a private network.
     """
     attempts = await delivery_log.get_attempts(ctx.db, delivery_id, ctx.own_member)
     return DeliveryDetailOut.detailed(attempts, ctx.keyring, ctx.url)
@@ -420,7 +446,7 @@ _HEADERS: list[dict[str, Any]] = [
         "schema": {"type": "string"},
     }
     for name, description in (
-        ("webhook-id", "The same for all attempts of a delivery. Ignore an id that you know."),
+        ("webhook-id", "Identical for all attempts of a delivery. Use it to ignore duplicates."),
         ("webhook-timestamp", "The time of the attempt in Unix seconds."),
         ("webhook-signature", "Signatures according to the Standard Webhooks specification."),
     )
@@ -442,15 +468,15 @@ def _webhook(event_type: EventType) -> dict[str, Any]:
                 "content": {"application/json": {"schema": schema, "example": example}},
             },
             "responses": {
-                "2XX": {"description": "Delivered. Other responses are retried."},
-                "410": {"description": "The endpoint is disabled."},
+                "2XX": {"description": "The webhook was delivered. Other responses cause a retry."},
+                "410": {"description": "Disables the endpoint."},
             },
         }
     }
 
 
 WEBHOOKS = {event_type.type: _webhook(event_type) for event_type in EVENT_TYPES.values()}
-"""The path item of each webhook, by its type."""
+"""The OpenAPI path item of each webhook, keyed by event type."""
 
 event_types_router = APIRouter(
     prefix="/v1",
@@ -460,8 +486,8 @@ event_types_router = APIRouter(
 )
 
 
-@event_types_router.get("/event-types", summary="All types of webhooks")
+@event_types_router.get("/event-types", summary="List webhook event types")
 async def list_event_types(ctx: CurrentContext) -> Page[EventTypeOut]:
-    """Each type with its meaning, the JSON schema of its body and an example. All types are on one page."""
+    """Return all webhook event types on a single page, each with a description, a JSON schema and an example."""
     types = [EventTypeOut.of(event_type, ctx.url) for event_type in EVENT_TYPES.values()]
     return Page(items=types, next_cursor=None)

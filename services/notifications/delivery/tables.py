@@ -1,4 +1,4 @@
-"""The tables of webhook messages, deliveries, attempts and queues."""
+"""Tables for outgoing messages, deliveries, delivery attempts and per-endpoint queues."""
 
 from sqlalchemy import (
     ARRAY,

@@ -1,4 +1,4 @@
-"""The tables of endpoints and their secrets."""
+"""Tables for endpoints and their secrets."""
 
 from sqlalchemy import (
     ARRAY,

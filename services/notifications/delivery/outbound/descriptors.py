@@ -1,16 +1,16 @@
-"""The limit of open file descriptors, and how to recognise that this machine has run out of resources."""
+"""Helpers for the limit on open file descriptors, and for detecting local resource exhaustion."""
 
 import errno
 import resource
 
 RESERVED_DESCRIPTORS = 256
-"""Descriptors reserved for everything except webhooks: database, broker, files and incoming requests."""
+"""Number of file descriptors reserved for the database, the broker, files and incoming requests."""
 
 _OUT_OF_RESOURCES = frozenset({errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM})
 
 
 def raised_limit() -> int:
-    """Raise this process's limit of open descriptors to the permitted maximum and return it."""
+    """Raise this process's limit on open file descriptors to the hard limit, and return the new limit."""
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     if soft != hard:
         resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
@@ -18,12 +18,15 @@ def raised_limit() -> int:
 
 
 def affordable(fast: int, slow: int, limit: int) -> tuple[int, int]:
-    """Reduce the numbers of fast and slow places so that ``limit`` allows one connection for each place."""
+    """Reduce the numbers of concurrent fast and slow deliveries to fit the file descriptor ``limit``.
+
+    Each delivery slot needs one connection. Returns the new ``(fast, slow)`` slot counts.
+    """
     left = limit - RESERVED_DESCRIPTORS
     fast = max(1, min(fast, left // 4))
     return fast, max(1, min(slow, left - fast))
 
 
 def is_resource_error(error: OSError) -> bool:
-    """True if this machine has run out of descriptors or memory, so that the receiver is not at fault."""
+    """Check whether ``error`` means that this machine, not the receiver, has run out of file descriptors or memory."""
     return error.errno in _OUT_OF_RESOURCES

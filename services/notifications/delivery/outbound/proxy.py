@@ -1,4 +1,4 @@
-"""Opens a tunnel through an HTTP proxy (``CONNECT``, RFC 9110, 9.3.6)."""
+"""Tunneling through an HTTP proxy with ``CONNECT`` (RFC 9110, 9.3.6)."""
 
 import asyncio
 import re
@@ -13,7 +13,7 @@ class Refused(OSError):
 
 
 class _Answer(asyncio.Protocol):
-    """Waits for the proxy's response to ``CONNECT``, which has no body."""
+    """An asyncio protocol that sends a ``CONNECT`` request and waits for the proxy's response, which has no body."""
 
     def __init__(self, request: bytes) -> None:
         self._request = request
@@ -34,7 +34,10 @@ class _Answer(asyncio.Protocol):
 
 
 async def open_tunnel(proxy: tuple[str, int], host: str, port: int) -> asyncio.Transport:
-    """A connection to ``host`` through the proxy. Give it a new protocol. Raises OSError."""
+    """Open a tunnel to ``host`` through an HTTP proxy and return its transport. Raises OSError on failure.
+
+    The caller must set a new protocol on the transport.
+    """
     there = f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
     request = f"CONNECT {there} HTTP/1.1\r\nHost: {there}\r\n\r\n".encode()
     loop = asyncio.get_running_loop()

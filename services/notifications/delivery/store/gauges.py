@@ -1,4 +1,4 @@
-"""The gauges of the notifications service."""
+"""Metrics (gauges) for the delivery queue and the health of endpoints."""
 
 from sqlalchemy import Integer, cast, exists, func, select
 

@@ -1,4 +1,4 @@
-"""Delivers webhooks again, and finds the messages that a member was sent or would have been sent."""
+"""Queries for resending webhooks, and for finding the messages that were or would have been sent to a member."""
 
 from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
@@ -34,11 +34,11 @@ MESSAGES_OF_MEMBER = (
     )
     .order_by(webhook_messages.c.id)
 )
-"""The messages for ``member_id`` with ids between ``after`` and ``before``, oldest first."""
+"""Query for the messages to ``member_id`` with ids between ``after`` and ``before``, oldest first."""
 
 _IS_READABLE = case(
     (webhook_messages.c.notice_id.is_not(None), is_covered(earlier=False)),
-    # These link to the list of representatives, which needs the scope ``all``.
+    # These events link to the list of representatives, which requires the scope ``all``.
     (
         webhook_messages.c.type.startswith("membership.representative."),
         reads_everything(earlier=False),
@@ -46,7 +46,10 @@ _IS_READABLE = case(
     else_=true(),
 )
 EVENTS = MESSAGES_OF_MEMBER.where(_IS_READABLE).limit(bindparam("limit"))
-"""The same without the messages whose link ``subject`` cannot open. A system gets all messages."""
+"""Query for a page of a member's messages, without those whose link ``subject`` is not allowed to open.
+
+A system client gets all messages.
+"""
 
 _AGAIN = """
     UPDATE webhook_deliveries AS d
@@ -59,7 +62,10 @@ _IS_CHECK = (
 
 
 async def newest_complete(tx: Any) -> str:
-    """The first message id that may still be missing, because a running transaction could commit a smaller one."""
+    """Return the message id below which all messages are known to be committed.
+
+    A transaction that is still running could yet commit a message with this id or a higher one.
+    """
     since: datetime = await tx.value("""
         SELECT coalesce(min(xact_start), clock_timestamp()) FROM pg_stat_activity
         WHERE datname = current_database() AND backend_xid IS NOT NULL
@@ -68,11 +74,14 @@ async def newest_complete(tx: Any) -> str:
 
 
 _ONE_AGAIN = text(f"{_AGAIN} WHERE d.id = :id AND NOT (d.status = 'pending' AND {_IS_CHECK})")
-"""An ownership check that waits keeps its pauses, because its URL may belong to a stranger."""
+"""SQL that makes one delivery due immediately.
+
+A pending ownership check keeps its retry delays, because its URL may belong to a third party.
+"""
 
 
 async def deliver_again(tx: Transaction, delivery_id: str, endpoint_id: str) -> None:
-    """Send a delivery now, whether it has succeeded, has failed or waits for its next attempt."""
+    """Queue a delivery for immediate sending, whether it has succeeded, has failed or is waiting for a retry."""
     await _release_hold(tx, endpoint_id)
     await tx.run(_ONE_AGAIN, id=delivery_id)
 
@@ -86,9 +95,10 @@ _WAITING_AGAIN = text(
 
 
 async def id_before(tx: Transaction, since: datetime) -> str:
-    """The id after which the messages since an instant begin.
+    """Return the message id to use as the cursor for all messages created at or after ``since``.
 
-    Ids have the machine's time. An instant that only the test clock has reached is looked up in the messages.
+    Ids encode the system time. If only the test clock has reached ``since``, the cursor is looked up in the messages
+    table instead.
     """
     found = await tx.row(
         """
@@ -105,15 +115,18 @@ async def id_before(tx: Transaction, since: datetime) -> str:
 
 
 async def end_pauses(tx: Transaction, endpoint_ids: Sequence[str]) -> None:
-    """Let the deliveries that wait after a failure leave as soon as their endpoints are active."""
+    """Cancel the retry delays of the endpoints' pending deliveries, so that they are sent once the endpoint is
+    active.
+    """
     await make_due(tx, endpoint_ids)
     await tx.run(_WAITING_AGAIN, endpoints=endpoint_ids)
 
 
 async def skip_waiting(tx: Transaction, time: timedelta) -> None:
-    """For the test clock: let ``time`` pass for webhooks that have failed, and for their endpoints.
+    """Shorten the retry delays of failed webhooks by ``time``, when the test clock advances.
 
-    Leases end, because their runs would write the former ``failing_since`` back. Ownership checks keep their pauses.
+    The endpoints' ``failing_since`` and ``held_until`` are moved back as well. Current leases are ended, because their
+    runs would write the old ``failing_since`` back. Ownership checks keep their retry delays.
     """
     await tx.run(
         """
@@ -137,9 +150,9 @@ async def skip_waiting(tx: Transaction, time: timedelta) -> None:
 
 
 async def _release_hold(tx: Transaction, endpoint_id: str) -> None:
-    """Let an endpoint have requests now: the word of its owner is newer than the ``Retry-After`` of its receiver.
+    """Clear an endpoint's ``Retry-After`` delay, which the owner's more recent request to resend overrides.
 
-    Call it before deliveries are changed: ``endpoints/store.py`` has the lock order.
+    Call this before updating deliveries, to follow the lock order in ``endpoints/store.py``.
     """
     await tx.run(
         "UPDATE webhook_queues SET held_until = NULL WHERE endpoint_id = :endpoint_id",
@@ -159,7 +172,10 @@ _RECOVERING = (
 
 
 async def recover_endpoints(tx: Transaction) -> int:
-    """Deliver up to 1000 messages again to one endpoint that asked for it. Returns 0 if none did."""
+    """Queue up to 1,000 messages for resending to one endpoint whose owner requested a recovery.
+
+    Returns 0 if no endpoint is recovering, and a positive count otherwise.
+    """
     endpoint = await tx.row(_RECOVERING)
     if endpoint is None:
         return 0
@@ -177,7 +193,7 @@ async def recover_endpoints(tx: Transaction) -> int:
     ]
     if wanted:
         await _release_hold(tx, endpoint.id)
-        # Deliveries leave in the order of `next_attempt_at`, so it follows that of the messages.
+        # Deliveries are sent in `next_attempt_at` order, so stagger it to preserve the order of the messages.
         await tx.run(
             """
             INSERT INTO webhook_deliveries (id, endpoint_id, message_id, status, created_at, next_attempt_at)
@@ -201,8 +217,12 @@ async def recover_endpoints(tx: Transaction) -> int:
 
 
 async def hurry_webhooks(tx: Transaction) -> int:
-    """Let webhooks that were due at once leave now, and end leases of deliverers that were killed. Returns the number of endpoints."""
-    # What waits for longer from the beginning is for people, who get it in the morning.
+    """Repair the delivery queue after a system clock that ran ahead was corrected.
+
+    Webhooks that were meant to be sent immediately become due, and the overlong leases of killed workers are ended.
+    Returns the number of affected endpoints.
+    """
+    # Skip deliveries created with a longer delay. Those are e-mails and group posts that are postponed to the morning.
     rows = await tx.rows(
         """
         WITH late AS (

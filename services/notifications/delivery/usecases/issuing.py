@@ -1,4 +1,4 @@
-"""Issues a notice: saves it for its addressees, and queues its webhooks and e-mail."""
+"""Use cases that issue a notice: save it for its addressees, and queue its webhooks and e-mails."""
 
 from datetime import date
 
@@ -15,9 +15,10 @@ from shared.kernel.ids import new_id
 async def give_notice_of_announcement(
     tx: Transaction, announcement: Announcement, event_id: str, digest: str
 ) -> None:
-    """Issue the notice about an event, unless it exists. Raises RosterBehind. ``digest``: see ``has_notice``.
+    """Issue the notice about an event, unless it has already been issued. Raises RosterBehind.
 
-    The roster is read after the number is locked, so that a higher number never has a lower register version.
+    ``digest`` identifies the event in notices stored by the first release; see ``has_notice``. The roster is read after
+    the notice number is locked, so that a higher number never has a lower register version.
     """
     about = announcement.kind, announcement.about_id
     if await notices.has_notice(tx, *about, event_id, digest):
@@ -43,7 +44,7 @@ async def _next_number(tx: Transaction, number_class: str) -> str:
 
 
 async def issue_notice(tx: Transaction, notice: Notice, last_day: date | None = None) -> None:
-    """Save a new notice, which puts it into the inboxes of its addressees, and create its webhooks."""
+    """Save a new notice to its addressees' inboxes, add it to the public log, and queue its webhooks."""
     await notices.add_notice(tx, notice)
     await log_entries.enter(tx, entry_of_notice(notice))
     if notice.audience.kind is AudienceKind.ROLE:

@@ -15,9 +15,10 @@ from shared.kernel.terms import start_of
 
 
 async def create_member_webhooks(tx: Transaction, events: Sequence[Any]) -> None:
-    """Create the webhooks about ``events`` for the members concerned, and retire the endpoints of members that left.
+    """Queue webhooks about ``events`` for the affected members, and retire the endpoints of members that have left.
 
-    They go on if that was a mistake. A member without an endpoint reads its events at ``/v1/events``.
+    The endpoints are reactivated if the termination is reversed. A member without an endpoint can poll its events at
+    ``/v1/events``.
     """
     known = await endpoints.endpoints_of(tx, list({event.member_id for event in events}))
     to_send: list[Message] = []

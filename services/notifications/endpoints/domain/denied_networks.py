@@ -1,4 +1,4 @@
-"""Decides which IP addresses webhooks may be sent to: only those on the public internet.
+"""IP address checks that restrict webhooks to the public internet.
 
 Sources: the IANA special-purpose address registries; RFC 6052 (NAT64), RFC 3056 (6to4), RFC 4380 (Teredo).
 """
@@ -36,8 +36,10 @@ DENIED: Sequence[Network] = tuple(
         "8000::/1",
     )
 )
-"""Networks that are denied although Python's ``is_global`` may accept them: multicast, NAT64, 6to4 and unassigned IPv6
-ranges. Public IPv6 addresses are in 2000::/3."""
+"""Networks to which webhooks are never sent by default, even if Python's ``is_global`` accepts them.
+
+They include the multicast, NAT64, 6to4 and unassigned IPv6 ranges. Public IPv6 addresses are in 2000::/3.
+"""
 
 _LAST_FOUR_BYTES_ARE_IPV4 = tuple(
     IPv6Network(network) for network in ("::/96", "64:ff9b::/96", "64:ff9b:1::/48")
@@ -45,12 +47,12 @@ _LAST_FOUR_BYTES_ARE_IPV4 = tuple(
 
 
 def is_denied(address: Address, allowed: Sequence[Network] = ()) -> bool:
-    """True if no webhook may be sent to ``address``.
+    """Check whether sending webhooks to the IP ``address`` is forbidden.
 
     ``allowed`` lists private networks that are permitted, for development and intranets. An IPv4 address embedded in an
     IPv6 address (mapped, compatible, 6to4, NAT64, Teredo) is checked too, so allowing a translator's network does not
-    permit the private addresses behind it. An address with a scope is always denied: it refers to an interface of this
-    machine.
+    permit the private addresses behind it. An address with a scope id is always denied, because it refers to an
+    interface of this machine.
     """
     if isinstance(address, IPv6Address):
         if address.scope_id is not None:
@@ -63,12 +65,15 @@ def is_denied(address: Address, allowed: Sequence[Network] = ()) -> bool:
 
 
 def is_allow_listed(address: Address, allowed: Sequence[Network]) -> bool:
-    """True if ``address`` is permitted only because of ``allowed``. Responses from it are not shown to members."""
+    """Check whether the IP ``address`` is permitted only because it is in one of the ``allowed`` private networks.
+
+    Responses from such an address are not shown to members.
+    """
     return is_denied(address) and not is_denied(address, allowed)
 
 
 def _embedded(address: IPv6Address) -> Iterator[IPv4Address]:
-    """The IPv4 addresses to which a translator or tunnel would forward traffic for ``address``."""
+    """Yield the IPv4 addresses to which a translator or tunnel would forward traffic for the IPv6 ``address``."""
     if address.sixtofour is not None:
         yield address.sixtofour
     if address.teredo is not None:

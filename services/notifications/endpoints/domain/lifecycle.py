@@ -1,4 +1,4 @@
-"""The lifecycles of webhook endpoints, group robots and contact addresses."""
+"""State machines for webhook endpoints, group chat robots and contact addresses."""
 
 from enum import StrEnum
 
@@ -8,8 +8,10 @@ from shared.kernel.lifecycle import Lifecycle
 class EndpointStatus(StrEnum):
     """The status of a webhook endpoint.
 
-    ``unverified``: the ownership check has not succeeded yet. ``disabled``: the receiver answered 410, or all attempts
-    failed for five days. ``retired``: the unit is no longer a member.
+    - `unverified`: the ownership check has not succeeded yet.
+    - `active`: the endpoint receives events.
+    - `disabled`: the receiver returned 410, or all delivery attempts failed for five days.
+    - `retired`: the unit's membership has ended.
     """
 
     UNVERIFIED = "unverified"
@@ -19,7 +21,7 @@ class EndpointStatus(StrEnum):
 
 
 class EndpointAction(StrEnum):
-    """The actions on a webhook endpoint or a contact address. Those that people can take have the name of their route."""
+    """An action on a webhook endpoint or contact address. Actions that users can take are named after their routes."""
 
     CHANGE = "change"
     SECRET_ROTATION = "secret-rotation"  # noqa: S105 - the name of an action

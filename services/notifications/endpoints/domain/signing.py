@@ -1,4 +1,4 @@
-"""The headers of a webhook according to the Standard Webhooks specification (symmetric signatures, ``v1``)."""
+"""Webhook signing according to the Standard Webhooks specification (symmetric ``v1`` signatures)."""
 
 import base64
 import hashlib
@@ -10,12 +10,15 @@ SECRET_BYTES = 32
 
 
 def shown_secret(key: bytes) -> str:
-    """The secret in the format that the endpoint's owner gets."""
+    """Format a signing key as the ``whsec_`` string that is shown to the endpoint's owner."""
     return SECRET_PREFIX + base64.b64encode(key).decode()
 
 
 def webhook_id(message_id: str, member_id: str) -> str:
-    """The id by which a receiver recognises duplicates. It is the same for all endpoints of a member and all attempts."""
+    """Return the ``webhook-id`` of a message, which receivers use to detect duplicates.
+
+    The id is the same for all of a member's endpoints and for all attempts.
+    """
     digest = hashlib.sha256(f"{message_id} {member_id}".encode()).hexdigest()
     return f"msg_{digest[:32]}"
 
@@ -23,7 +26,10 @@ def webhook_id(message_id: str, member_id: str) -> str:
 def signed_headers(
     message_id: str, timestamp: int, body: bytes, keys: Iterable[bytes]
 ) -> list[tuple[str, str]]:
-    """``webhook-id``, ``webhook-timestamp`` (Unix time in seconds) and ``webhook-signature``, with a signature per key."""
+    """Return the ``webhook-id``, ``webhook-timestamp`` and ``webhook-signature`` headers, with one signature per key.
+
+    ``timestamp`` is Unix time in seconds.
+    """
     signed = b"%s.%d.%s" % (message_id.encode(), timestamp, body)
     signatures = (
         "v1," + base64.b64encode(hmac.digest(key, signed, hashlib.sha256)).decode() for key in keys

@@ -1,4 +1,4 @@
-"""The feed: what the association publishes, for programs that read news.
+"""An Atom feed of the association's publications, for feed readers.
 
-It only reads the notices that are public.
+The feed reads only public notices.
 """

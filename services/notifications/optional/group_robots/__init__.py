@@ -1,4 +1,4 @@
-"""Robots that post a member's notices to its group in WeCom, DingTalk or Feishu.
+"""Group chat robots, which post a member's notices to its group in WeCom, DingTalk or Feishu.
 
-A robot is an endpoint like any other, so the core registers it and keeps its deliveries.
+A robot is an ordinary endpoint, so the core code registers it and stores its deliveries.
 """

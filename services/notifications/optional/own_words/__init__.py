@@ -1,4 +1,4 @@
-"""The operator's own words for notices, in place of the built-in templates.
+"""Custom notice templates, with which the operator overrides the built-in wording.
 
-They change only the text of a notice, never who gets it.
+A custom template changes only the text of a notice, never its recipients.
 """

@@ -1,10 +1,10 @@
-"""Enters the events of other services in the public log."""
+"""Event handlers that record other services' events in the public log."""
 
 from services.notifications.optional.public_log.usecases.entries import LOGGED, enter_events
 from shared.messaging.handler import EventHandler, EventHandlers
 
 
 def with_log(handlers: EventHandlers) -> EventHandlers:
-    """``handlers``, and after them the entry for each event that is logged."""
+    """Return ``handlers`` with an extra, final handler that records each ``LOGGED`` event in the public log."""
     enter = EventHandler(enter_events, at_once=True)
     return {**handlers, **{event: [*handlers.get(event, ()), enter] for event in LOGGED}}

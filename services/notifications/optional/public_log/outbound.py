@@ -1,4 +1,4 @@
-"""Sends checkpoints of the public log to witnesses over HTTP (C2SP tlog-witness)."""
+"""The HTTP client that sends the public log's checkpoints to witnesses (C2SP tlog-witness)."""
 
 import re
 import ssl
@@ -13,7 +13,11 @@ SIZE_TYPE = "text/x.tlog.size"
 
 @dataclass(frozen=True, slots=True)
 class WitnessAnswer:
-    """What a witness says. ``size``: it last signed another checkpoint than the request says, with so many entries."""
+    """A witness's response to a request to cosign a checkpoint of the public log.
+
+    ``lines`` holds the signature lines. ``size`` is set if the request assumed the wrong previous checkpoint, and is
+    the log size that the witness last signed.
+    """
 
     status: int
     lines: str = ""
@@ -21,19 +25,20 @@ class WitnessAnswer:
 
 
 class WitnessSilent(ConnectionError):
-    """A witness cannot be reached, or does not answer in time."""
+    """A witness of the public log is unreachable or did not respond in time."""
 
 
 async def send_checkpoint(url: str, request: str, tls: ssl.SSLContext | None) -> WitnessAnswer:
-    """Send a checkpoint with its proof to the witness at ``url``. Raises WitnessSilent."""
-    import httpx  # noqa: PLC0415 - most deployments have no witness, and it takes time to load
+    """Send a checkpoint and its consistency proof to the witness at ``url``. Raises ``WitnessUnavailable``."""
+    import httpx  # noqa: PLC0415 - slow to import, and most deployments have no witness
 
     try:
         async with httpx.AsyncClient(verify=tls or True, timeout=SECONDS, trust_env=False) as http:
             answer = await http.post(f"{url.rstrip('/')}/add-checkpoint", content=request)
     except httpx.HTTPError as error:
         raise WitnessSilent(f"{url}: {error or type(error).__name__}") from error
-    text = answer.content.decode(errors="replace")  # signed notes are UTF-8, whatever a header says
+    # Signed notes are UTF-8, regardless of the headers.
+    text = answer.content.decode(errors="replace")
     if answer.is_success:
         return WitnessAnswer(answer.status_code, text)
     is_size = answer.status_code == HTTPStatus.CONFLICT and re.fullmatch(

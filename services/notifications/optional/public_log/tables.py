@@ -1,4 +1,4 @@
-"""The tables of the public log."""
+"""Tables for the public log."""
 
 from sqlalchemy import (
     BigInteger,
@@ -56,7 +56,11 @@ WITH ended AS (
 )
 UPDATE log_state SET series = series + 1, checkpoint = '', signed_at = '-infinity'
 """
-"""For restored databases. Entries after the backup are lost, so the log goes on under a new name. Its first new entry says so."""
+"""SQL that starts a new series of the public log after a database restore.
+
+Entries made after the backup are lost, so the log continues under a new name. Its first new entry records the hash of
+the previous series' checkpoint.
+"""
 
 log_state = Table(
     "log_state",

@@ -1,4 +1,4 @@
-"""The timer that signs the public log."""
+"""The timer that signs checkpoints of the public log."""
 
 from datetime import timedelta
 from urllib.parse import urlsplit
@@ -12,7 +12,7 @@ LOG_SECONDS = 30
 
 
 def log_timers(settings: NotificationsSettings, suite: SuiteSettings) -> tuple[Timer, ...]:
-    """The timer, if the log has a key."""
+    """Return the timer that signs the public log's checkpoints, or an empty tuple if no signing key is configured."""
     if not settings.log_seeds:
         return ()
     pause = timedelta(seconds=settings.log_seconds)

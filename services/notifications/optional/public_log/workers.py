@@ -14,7 +14,7 @@ WITNESS_SECONDS = 30
 
 
 def log_workers(settings: NotificationsSettings, suite: SuiteSettings) -> tuple[Worker, ...]:
-    """The worker, if the log has witnesses."""
+    """Return the worker that requests witness signatures, or an empty tuple if no witnesses are configured."""
 
     async def let_witnesses_sign(database: Database) -> None:
         send = partial(send_checkpoint, tls=suite.tls())

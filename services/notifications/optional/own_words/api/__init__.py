@@ -1,1 +1,1 @@
-"""The HTTP routes for own words, and their bodies."""
+"""Routes and schemas for custom notice templates."""

@@ -1,1 +1,1 @@
-"""The rules of the public log, without database or network access."""
+"""Domain logic of the public log, without database or network access."""

@@ -8,30 +8,39 @@ HEIGHT = 8
 WIDTH = 1 << HEIGHT
 
 Place = tuple[int, int]
-"""The level and the number of a tile. Level 0 has the hashes of the entries, level 1 one hash for each full tile of level 0."""
+"""The position of a Merkle tree tile, as ``(level, number)``.
+
+Level 0 holds the leaf hashes, level 1 holds one hash for each full tile of level 0, and so on.
+"""
 
 Tiles = Mapping[Place, bytes]
 
 
 def leaf_hash(entry: bytes) -> bytes:
-    """The hash of an entry."""
+    """Return the Merkle leaf hash of a log entry."""
     return hashlib.sha256(b"\0" + entry).digest()
 
 
 def edge_of(size: int) -> list[Place]:
-    """The last tile of each level. The root of the tree follows from them, and an append changes no others."""
+    """Return the position of the last tile on each level of a Merkle tree with ``size`` entries.
+
+    These tiles determine the root hash, and they are the only existing tiles that an append changes.
+    """
     levels = range((size.bit_length() + HEIGHT - 1) // HEIGHT)
     return [(level, size >> HEIGHT * (level + 1)) for level in levels]
 
 
 def tiles_to(index: int, size: int) -> list[Place]:
-    """The tiles that a proof of the entry at ``index`` needs."""
+    """Return the positions of the tiles needed for an inclusion proof of the entry at ``index``."""
     edge = edge_of(size)
     return sorted({*edge, *((level, index >> HEIGHT * (level + 1)) for level, _ in edge)})
 
 
 def grown(edge: Tiles, size: int, entries: Iterable[bytes]) -> dict[Place, bytes]:
-    """The tiles that change when ``entries`` are appended to a tree with ``size`` entries. ``edge``: its last tiles."""
+    """Append ``entries`` to a Merkle tree of ``size`` entries, and return the updated and new tiles.
+
+    ``edge`` holds the tree's last tile on each level.
+    """
     tiles = {place: bytearray(hashes) for place, hashes in edge.items()}
     for index, entry in enumerate(entries, size):
         level, added = 0, leaf_hash(entry)
@@ -45,7 +54,10 @@ def grown(edge: Tiles, size: int, entries: Iterable[bytes]) -> dict[Place, bytes
 
 
 def root_of(tiles: Tiles, high: int, low: int = 0) -> bytes:
-    """The hash of the entries from ``low`` to before ``high``: by default the root of a tree with ``high`` entries."""
+    """Return the Merkle root hash of the entries from ``low`` up to but not including ``high``.
+
+    By default, this is the root of the whole tree with ``high`` entries.
+    """
     count = high - low
     if count & (count - 1) == 0:
         level = (count.bit_length() - 1) // HEIGHT
@@ -58,7 +70,10 @@ def root_of(tiles: Tiles, high: int, low: int = 0) -> bytes:
 
 
 def inclusion(tiles: Tiles, index: int, high: int, low: int = 0) -> list[bytes]:
-    """The proof that the entry at ``index`` is in a tree with ``high`` entries, from the leaf's sibling to the root's child."""
+    """Return the Merkle inclusion proof for the entry at ``index`` in a tree with ``high`` entries.
+
+    The hashes are ordered from the leaf's sibling to the root's child.
+    """
     if high - low == 1:
         return []
     middle = _middle(low, high)
@@ -70,9 +85,10 @@ def inclusion(tiles: Tiles, index: int, high: int, low: int = 0) -> list[bytes]:
 def consistency(
     tiles: Tiles, old: int, high: int, low: int = 0, *, is_known: bool = True
 ) -> list[bytes]:
-    """The proof that the tree with ``old`` entries is the beginning of the one with ``high`` entries.
+    """Return the Merkle consistency proof that the tree with ``old`` entries is a prefix of the one with ``high``
+    entries.
 
-    ``is_known``: who checks the proof knows the hash of the entries up to ``old``.
+    ``is_known`` is whether the verifier already has the hash of the entries up to ``old``.
     """
     if old == high:
         return [] if is_known else [root_of(tiles, high, low)]
@@ -93,7 +109,7 @@ def _node(left: bytes, right: bytes) -> bytes:
 
 
 def _folded(hashes: bytes) -> bytes:
-    """The root over a power of two of hashes."""
+    """Return the Merkle root of concatenated hashes, whose number must be a power of two."""
     while len(hashes) > HASH_BYTES:
         pairs = range(0, len(hashes), 2 * HASH_BYTES)
         hashes = b"".join(

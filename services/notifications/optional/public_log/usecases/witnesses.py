@@ -1,7 +1,7 @@
-"""Lets witnesses sign the public log. Their signatures become part of the newest checkpoint.
+"""Cosigning of the public log by external witnesses, whose signatures are appended to the latest checkpoint.
 
-A witness signs only if the log still has all entries that it had before. So its signature shows that nothing was rewritten since
-the witness first saw the log.
+A witness signs only if the log still contains all entries that it contained before. The signature therefore shows that
+nothing was rewritten since the witness first saw the log.
 """
 
 import base64
@@ -19,17 +19,20 @@ from shared.kernel.errors import NotFound
 from shared.workers import part_failed
 
 Send = Callable[[str, str], Awaitable[WitnessAnswer]]
-"""Sends a request to the witness at a URL. Raises WitnessSilent."""
+"""A function that sends a request body to the witness at a URL. It raises ``WitnessUnavailable``."""
 
 
 class WitnessRefuses(Exception):
-    """A witness does not sign the log. Either it does not know the log, or the log is not the one that it saw before."""
+    """A witness refused to sign the public log, because the log is unknown to it or inconsistent with what it saw
+    before.
+    """
 
 
 async def ask_witnesses(database: Database, send: Send, witnesses: Mapping[str, str]) -> None:
-    """Ask the witnesses that have not signed the newest checkpoint. ``witnesses``: their URLs by public key.
+    """Request a signature from each witness that has not signed the public log's latest checkpoint.
 
-    One that is silent can sign later. Raises WitnessRefuses after asking all.
+    ``witnesses`` maps public keys to URLs. An unavailable witness can sign later. If any witness refuses,
+    ``WitnessRefuses`` is raised after all have been contacted.
     """
     refusals = []
     for key, url in witnesses.items():
@@ -70,7 +73,7 @@ async def _ask(
 
 
 async def _request(db: Reader, state: SignedLog, old: int) -> str:
-    """The newest checkpoint, with the proof that the log with ``old`` entries is its beginning."""
+    """Build a witness request: the latest checkpoint, with a consistency proof from the log size ``old``."""
     lines = [f"old {old}"]
     if old:
         places = {*tiles_to(old - 1, state.size), *tiles_to(old, state.size)}
