@@ -1,6 +1,6 @@
-"""The membership service: who is a member, since when, until when, and who may act for it.
+"""The membership service, which manages the member register and the people who may act for each member.
 
-It owns the applications, the members with their periods and particulars, the mandates and claim
-codes, the register with its hash chain, the bulletins, the certified rolls and the imports of
-member lists.
+The service owns the membership applications, the members with their membership periods and registered details, the
+mandates and claim codes, the register with its hash chain, the bulletins, the certified voter rolls and the member list
+imports.
 """

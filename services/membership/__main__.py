@@ -1,4 +1,4 @@
-"""``python -m services.membership``."""
+"""Command-line entry point of the membership service (``python -m services.membership``)."""
 
 from services.membership.service import membership
 from shared.serve import main

@@ -1,4 +1,4 @@
-"""The handlers for events of other services."""
+"""Handlers for the events that the membership service consumes from other services."""
 
 from functools import partial
 
@@ -36,7 +36,7 @@ from shared.messaging.handler import EventHandlers, each
 async def when_cancellation_decided_end_membership(
     tx: Transaction, event: CancellationDecided
 ) -> None:
-    """End the membership of a unit that was cancelled in a case (Art. 23)."""
+    """Terminate a unit's membership after a violation case has decided to cancel it (Art. 23)."""
     await endings.cancel_membership(
         tx,
         event.member_id,
@@ -50,12 +50,12 @@ async def when_cancellation_decided_end_membership(
 
 
 async def when_cancellation_stayed_let_it_wait(tx: Transaction, event: CancellationStayed) -> None:
-    """The unit stays a member while its case looks at the cancellation again (Art. 23)."""
+    """Suspend a membership cancellation while the violation case reviews it, so the unit stays a member (Art. 23)."""
     await endings.stay_cancellation(tx, event.member_id, event.case_id)
 
 
 async def when_measure_annulled_restore_membership(tx: Transaction, event: MeasureAnnulled) -> None:
-    """Reinstate or readmit a unit after the annulment of its cancellation (Art. 23)."""
+    """Reinstate or readmit a unit after the cancellation of its membership was annulled (Art. 23)."""
     await endings.annul_cancellation(
         tx,
         event.member_id,
@@ -64,14 +64,17 @@ async def when_measure_annulled_restore_membership(tx: Transaction, event: Measu
 
 
 async def when_roll_requested_certify_it(tx: Transaction, event: RollRequested) -> None:
-    """Certify the roll for a ballot (Art. 27)."""
+    """Certify the voter roll for the ballot on an amendment proposal (Art. 27)."""
     await certify_roll(tx, event.proposal_id)
 
 
 async def when_convention_founded_enter_initiating_units(
     tx: Transaction, event: ConventionFounded
 ) -> None:
-    """Make the initiating units members without an application, from the day the convention is valid (Art. 26)."""
+    """Register the convention's founding units as members, without an application (Art. 26).
+
+    Their membership starts on the date the convention takes effect.
+    """
     for unit in event.initiating_units:
         particulars = Particulars.checked(
             legal_name_zh=unit.legal_name_zh,
@@ -92,24 +95,33 @@ async def when_convention_founded_enter_initiating_units(
 async def when_convention_described_keep_version(
     tx: Transaction, event: ConventionDescribed
 ) -> None:
-    """An accession records the wording that the unit signs (Art. 26)."""
+    """Store a local copy of a convention version's number, effective date and text hash.
+
+    They are needed to record which text a unit signs when it joins (Art. 26).
+    """
     await save_version_copy(tx, event.version, event.in_force_on, event.text_digest)
 
 
 async def when_log_signed_keep_checkpoint(tx: Transaction, event: LogSigned) -> None:
-    """The next bulletin has the newest checkpoint of the public log."""
+    """Store the latest signed checkpoint of the public log, to be included in the next bulletin."""
     await save_checkpoint_copy(tx, event.checkpoint)
 
 
 async def when_former_units_listed_keep_them(tx: Transaction, event: FormerUnitsListed) -> None:
-    """Their last contact addresses are not deleted."""
+    """Store the list of former members that still have an open matter in the publishing service.
+
+    The last contact addresses of these units are exempt from deletion.
+    """
     await keep_open_matters(
         tx, event.type.partition(".")[0], [unit.member_id for unit in event.units]
     )
 
 
 async def when_contact_unreachable_mark_unit(tx: Transaction, event: ContactUnreachable) -> None:
-    """The unit is on the registrars' list until it has another address."""
+    """Mark a unit as unreachable because e-mail to its contact address is undeliverable.
+
+    The unit stays on the registrars' list of unreachable members until it has a different address.
+    """
     await note_refused_email(tx, event.member_id, event.email)
 
 
@@ -129,5 +141,8 @@ EVENT_HANDLERS: EventHandlers = {
 
 
 def handlers(issuer: Issuer) -> EventHandlers:
-    """All event handlers. ``issuer`` says whether the signatories of an application have addresses."""
+    """Return all event handlers of the membership service, keyed by event class.
+
+    ``issuer`` is the identity provider. It determines whether an application's signatories can be notified by e-mail.
+    """
     return {**EVENT_HANDLERS, DaysEntered: [each(partial(follow_days, issuer))]}

@@ -1,4 +1,4 @@
-"""The settings of the membership service: ``MEMBERSHIP_*``."""
+"""Settings of the membership service, read from the ``MEMBERSHIP_*`` environment variables."""
 
 from datetime import timedelta
 
@@ -9,17 +9,17 @@ from shared.settings import ServiceSettings
 
 
 class MembershipSettings(ServiceSettings):
-    """The settings that membership reads from the environment."""
+    """Settings of the membership service, read from environment variables."""
 
     model_config = SettingsConfigDict(env_prefix="MEMBERSHIP_", frozen=True)
 
     claim_code_lifetime: timedelta = Field(
-        timedelta(days=30), description="How long a claim code can be redeemed."
+        timedelta(days=30), description="How long a claim code (access code) stays valid."
     )
     applications_in_progress: int = Field(
-        50, ge=1, description="Applications in progress that one person can have."
+        50, ge=1, description="Maximum number of open membership applications per person."
     )
     development_subjects: bool = Field(
         False,
-        description="Make dev:{member id} the legal representative of every imported member. Refused in production.",
+        description="Make the test account dev:{member id} the legal representative of every imported member. Not allowed in production.",
     )

@@ -1,4 +1,4 @@
-"""The workers of the membership service."""
+"""Background workers of the membership service."""
 
 import asyncio
 
@@ -9,7 +9,10 @@ from shared.workers import Worker
 
 
 def officers_of_settings(suite: SuiteSettings) -> Worker:
-    """Enters ``GONGYUE_OFFICERS`` once, at the start. So processes with other settings do not undo each other again and again."""
+    """Return a worker that syncs the officers (staff accounts) with the ``GONGYUE_OFFICERS`` setting at startup.
+
+    The sync runs only once, so that processes with different settings do not keep reverting each other's changes.
+    """
     named = officers_in(suite.officers)
 
     async def run(database: Database) -> None:

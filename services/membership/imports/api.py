@@ -1,4 +1,4 @@
-"""Import an existing member list."""
+"""API routes for importing member lists."""
 
 from collections.abc import Mapping
 from datetime import date, datetime
@@ -40,28 +40,25 @@ FILE_TYPES = (
     *(CSV, XLSX, "application/vnd.ms-excel", "application/octet-stream", "text/plain"),
     *("application/csv", "text/x-csv", "text/comma-separated-values", "text/tab-separated-values"),
 )
-"""What systems call a CSV file or a workbook."""
+"""The media types that browsers and operating systems use for CSV files and workbooks."""
 
 WithExtras = Annotated[
     bool,
     Query(
-        description="Take the list as an office keeps it. Other columns become `extras` of the members. Only the name and the"
-        " identifier are needed: other particulars stay empty, and the first day is today. In a list with changes but without"
-        " versions, an empty cell changes nothing."
+        description="Import the office's own spreadsheet as it is. Unrecognized columns become `extras` of the members. Only the name and the identifier are required: missing details stay empty, and the join date defaults to today. With `has_changes`, an empty cell changes nothing if the list has no versions."
     ),
 ]
 JoinsToday = Annotated[
     bool,
     Query(
-        description="The units are new here, for example from another association. Their first day is today, the register of earlier"
-        " days stays as it is, and all members get one notice. A first day in the list is kept among the `extras`."
+        description="Register the units as joining today, for example because they come from another association. The register for earlier dates is not changed, and all members receive a single notice. A join date in the list is stored in `extras`."
     ),
 ]
 Seen = Annotated[
     str | None,
     Query(
         pattern=r"^imp_[0-9a-f]{32}$",
-        description="An earlier import whose rows you have read. The values that they show may replace those that units have entered.",
+        description="The id of an earlier import whose row results you have reviewed. The changes shown there may overwrite values that units entered themselves.",
     ),
 ]
 
@@ -69,12 +66,17 @@ FILE_BYTES = 20 * 1024 * 1024
 
 
 class ImportOut(View):
-    """An import and its progress.
+    """A member list import and its progress.
 
-    `checking`: rows are checked, and then written. `checked`: a dry run found no problems. `refused`: some rows have problems, and nothing was
-    written. `failed`: an internal error stopped the import, and nothing was written. `rows_total`
-    is null until the file has been read. A list with changes can be `checked` or `done` with `rows_refused`: these units have changed
-    or left meanwhile, and stay as they are.
+    The `status` values include:
+
+    - `checking`: the rows are being validated and then written.
+    - `checked`: a dry run found no problems.
+    - `refused`: some rows have problems, and nothing was written.
+    - `failed`: an internal error stopped the import, and nothing was written.
+
+    `rows_total` is null until the file has been read. An import with `has_changes` can be `checked` or `done` even if
+    `rows_refused` is not 0. Those rows were skipped because their units changed or left after the list was exported.
     """
 
     id: str
@@ -84,7 +86,10 @@ class ImportOut(View):
     media_type: str
     dry_run: bool
     has_changes: Annotated[
-        bool, Field(description="True if the list changes members instead of adding them.")
+        bool,
+        Field(
+            description="True if the import updates existing members instead of adding new ones."
+        ),
     ]
     joins_today: bool
     rows_total: int | None
@@ -92,7 +97,7 @@ class ImportOut(View):
     rows_written: Annotated[
         int,
         Field(
-            description="Rows that were entered in the register. Begins when all are checked, and is `rows_accepted` when it is done."
+            description="The number of rows written to the register so far. Writing starts after all rows are validated. When the import is done, this equals `rows_accepted`."
         ),
     ]
     rows_accepted: int
@@ -100,25 +105,27 @@ class ImportOut(View):
     left_out: Annotated[
         list[str],
         Field(
-            description="What was not read: sheets of a workbook that have values, columns by name or place (`#3`), and rows"
-            " that are no units by their line and words (`31: 合计 29`)."
+            description="The parts of the file that were ignored: non-empty workbook sheets, columns by name or position (`#3`), and rows that do not describe a unit, by line number and text (`31: 合计 29`)."
         ),
     ]
     columns: Annotated[
         dict[str, str],
-        Field(description="The columns that were read, with their names in the file."),
+        Field(
+            description="The imported columns, as a map from field name to the column's name in the file."
+        ),
     ]
     created_at: datetime
     updated_at: datetime
     finished_at: datetime | None
     requested_by: SubjectOut
     extra_columns: Annotated[
-        dict[str, str], Field(description="The same as `columns`, for those that are extras.")
+        dict[str, str],
+        Field(description="Like `columns`, for the columns imported as extra fields (`extras`)."),
     ]
 
 
 class ImportEntryOut(View):
-    """The values of a row as they were read."""
+    """The values parsed from a row of an imported member list."""
 
     legal_name_zh: str
     legal_name_en: str
@@ -131,7 +138,9 @@ class ImportEntryOut(View):
 
 
 class ListedChangeOut(View):
-    """A value in the register, and the one in the list."""
+    """A change to one field of a member: `old` is the value in the register, and `new` the value in the imported
+    list.
+    """
 
     column: str
     old: str
@@ -139,7 +148,10 @@ class ListedChangeOut(View):
 
 
 class ReasonOut(View):
-    """A problem of a row for people. `column` has the name that it has in the file. It is null if the whole row is meant."""
+    """A human-readable description of a problem in an imported row, in Chinese and English.
+
+    `column` is the column's name in the file, or null if the problem concerns the whole row.
+    """
 
     column: str | None
     zh: str
@@ -147,23 +159,30 @@ class ReasonOut(View):
 
 
 class ImportRowOut(View):
-    """The result of one row of the file. `line` is the line on which the row starts.
+    """The result of importing one row of a member list. `line` is the line number on which the row starts.
 
-    A list with changes has no results for the rows that change nothing.
+    In an import with `has_changes`, rows that change nothing have no result.
     """
 
     object: Literal["import_row"] = "import_row"
     line: int
     status: Literal["accepted", "refused"]
-    problems: Annotated[list[str], Field(description="For programs.")]
-    reasons: Annotated[list[ReasonOut], Field(description="The same for people.")]
+    problems: Annotated[
+        list[str], Field(description="The row's problems in machine-readable form.")
+    ]
+    reasons: Annotated[
+        list[ReasonOut], Field(description="The row's problems in human-readable form.")
+    ]
     member_id: str | None
     entry: Annotated[
         ImportEntryOut | None,
-        Field(description="The values as they were read, for the first rows of a dry run."),
+        Field(description="The parsed values. Present only for the first rows of a dry run."),
     ]
     changes: Annotated[
-        list[ListedChangeOut], Field(description="What a list with changes changes in the member.")
+        list[ListedChangeOut],
+        Field(
+            description="The changes that the row makes to the member, in an import with `has_changes`."
+        ),
     ]
 
 
@@ -195,41 +214,53 @@ class ImportRowOut(View):
 async def import_members(
     request: Request,
     ctx: CurrentContext,
-    dry_run: Annotated[bool, Query(description="Check the file without writing anything.")] = False,
+    dry_run: Annotated[
+        bool, Query(description="Validate the file without changing the register.")
+    ] = False,
     has_changes: Annotated[
-        bool, Query(description="The list changes members instead of adding them.")
+        bool, Query(description="Update existing members instead of adding new ones.")
     ] = False,
     with_extras: WithExtras = False,
-    sector: Annotated[SectorKey | None, Query(description="For new members without one.")] = None,
-    acceded_on: Annotated[Day | None, Query(description="For new members without one.")] = None,
+    sector: Annotated[
+        SectorKey | None,
+        Query(description="The default sector for new members whose row has none."),
+    ] = None,
+    acceded_on: Annotated[
+        Day | None, Query(description="The default join date for new members whose row has none.")
+    ] = None,
     joins_today: JoinsToday = False,
     seen: Seen = None,
 ) -> ImportOut:
-    """The body is a CSV file in UTF-8, UTF-16 or GB18030, or an XLSX workbook, with at most 100,000 lines. Its first bytes decide
-    which, because systems name these files in many ways.
+    """Upload a member list to add members to the register or to update them. The import runs in the background.
 
-    The columns can have other usual names in Chinese or English, in any order, below a title. The English name, the telephone
-    number (`contact_phone`) and the group (`group`) can be missing. Without `with_extras`, other columns are left out, and
-    `left_out` names them.
+    The body is a CSV file in UTF-8, UTF-16 or GB18030, or an XLSX workbook, with at most 100,000 lines. The format is
+    detected from the first bytes, because clients send many different media types for these files.
 
-    Some certificates show an identifier whose check digit is wrong. It is accepted if the optional column `identifier_confirmed`
-    repeats it. In the same way, `name_confirmed` repeats a registered name that another member or a row above has.
+    Columns are also recognized by their common Chinese and English names. They can be in any order, and the header can
+    be below a title. The English name, the phone number (`contact_phone`) and the group (`group`) are optional. Without
+    `with_extras`, other columns are ignored and listed in `left_out`.
 
-    A dry run shows the first rows as they were read.
+    Some units' certificates show an identifier with a wrong check digit. Such an identifier is accepted if it is
+    repeated in the optional column `identifier_confirmed`. Likewise, a name that another member or an earlier row
+    already has is accepted if it is repeated in `name_confirmed`.
 
-    All rows are checked first. Then all are written, or none if one has a problem. A long list is written a few rows at a time,
-    and `rows_written` says how many. Other requests go on meanwhile, and see the rows that are written. If the service stops, it
-    completes the list after its next start. If somebody else changes a unit in this time, its row is left out and says why.
+    A dry run shows the parsed values of the first rows.
 
-    Where people sign in by e-mail, the optional column `representative_email` names the legal representative of each unit. These
-    people can act once a second registrar has released them, see `GET /v1/claim-codes`. Until then, a list with this column can
-    be imported again to correct addresses.
+    All rows are validated first. If any row has a problem, nothing is written. Otherwise the rows are written in small
+    batches, and `rows_written` reports the progress. Other requests are served in the meantime and see the rows written
+    so far. If the service stops, it resumes the import after a restart. If someone else changes a unit while rows are
+    being written, its row is skipped and the row's result gives the reason.
 
-    With `has_changes`, the list is one from `GET /v1/members` as a spreadsheet, in which particulars were changed. Its columns
-    `id` or `identifier` name the members. A dry run shows the old and the new values. The changes are valid from today. A row
-    with another identifier, first day or last day is refused: these need a correction or an ending. The row of a unit that has
-    changed or left meanwhile is named, and the others are written. Without the column `version`, what a unit has entered itself is
-    replaced only with `seen`. The registrars get a notice if rows were skipped.
+    If users sign in by e-mail, the optional column `representative_email` specifies each unit's legal representative.
+    These people can act for their units once a second registrar has approved them (see `GET /v1/claim-codes`). Until
+    then, you can correct addresses by importing a list with this column again.
+
+    With `has_changes`, the file is a spreadsheet exported from `GET /v1/members` in which members' details were edited.
+    The column `id` or `identifier` identifies each member. A dry run shows the old and new values. The changes take
+    effect today. A row that changes the identifier or the start or end date of the membership is rejected, because this
+    requires a correction or a termination. If a unit has changed or left since the export, its row is skipped and
+    reported, and the other rows are written. If the list has no `version` column, values that a unit entered itself are
+    overwritten only with `seen`. The registrars are notified if rows were skipped.
     """
     if sector is not None:
         (await rulebook_in_force(ctx.tx)).check_sectors([sector], "?sector")
@@ -253,24 +284,26 @@ async def import_members(
 
 @router.get("", summary="Imports")
 async def list_imports(ctx: CurrentContext, pager: CurrentPager) -> Page[ImportOut]:
-    """Those of all registrars, latest first."""
+    """List the member imports of all registrars, newest first."""
     return await pager.page(ctx.db, store.ALL, lambda row: _import(row, ctx.url))
 
 
-@router.get("/{import_id}", summary="An import")
+@router.get("/{import_id}", summary="Get a member import")
 async def read_import(import_id: ImportId, ctx: CurrentContext) -> ImportOut:
-    """The status and the progress of an import."""
+    """Get the status and progress of a member import."""
     return _import(await mandates.get_import(ctx.db, import_id), ctx.url)
 
 
-@router.get("/{import_id}/rows", summary="An import's rows")
+@router.get("/{import_id}/rows", summary="List the row results of a member import")
 async def list_import_rows(
     import_id: ImportId,
     ctx: CurrentContext,
     pager: CurrentPager,
     only_refused: Annotated[bool, Query()] = False,
 ) -> Page[ImportRowOut]:
-    """The result of each row, in the order of the file, once the import is finished."""
+    """List the result of each row of a member import, in file order. The list is empty until the import has
+    finished.
+    """
     names = (await mandates.get_import(ctx.db, import_id)).columns
     return await pager.page(
         ctx.db,

@@ -1,4 +1,4 @@
-"""API errors about member lists."""
+"""API errors for member list imports."""
 
 from typing import ClassVar
 
@@ -9,22 +9,23 @@ from shared.kernel.text import Text
 class MemberListUnreadable(Invalid):
     """The member list cannot be read.
 
-    ``reason`` says why.
+    ``reason`` gives the cause.
     """
 
     zh = "成员名单无法读取。"
     title = Text("名单文件无法读取", "The member list cannot be read")
     reasons: ClassVar = {
         "neither UTF-8 nor GB18030": Text(
-            "文件编码既不是 UTF-8 也不是 GB18030。", "The file is neither in UTF-8 nor in GB18030."
+            "文件编码既不是 UTF-8 也不是 GB18030。",
+            "The file's encoding is neither UTF-8 nor GB18030.",
         ),
         "unclear encoding, perhaps Big5 or Windows-1252: save the list as CSV UTF-8": Text(
             "无法确定文件编码，可能是 Big5 或 Windows-1252。请另存为“CSV UTF-8”。",
-            "The encoding is unclear, perhaps Big5 or Windows-1252. Save the list as CSV UTF-8.",
+            "The file's encoding could not be determined. It may be Big5 or Windows-1252. Save the list as CSV UTF-8.",
         ),
         "rows on several sheets: move them to the first one, or hide the others": Text(
             "多个工作表都有数据。请将成员移到第一个工作表，或隐藏其他工作表。",
-            "Several sheets have rows. Move the members to the first one, or hide the others.",
+            "Several sheets contain data. Move the members to the first sheet, or hide the other sheets.",
         ),
         "more than 100000 rows": Text(
             "名单超过100,000行。", "The list has more than 100,000 rows."

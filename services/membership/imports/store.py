@@ -1,4 +1,4 @@
-"""Imports: the file, the progress, and the result of each row."""
+"""Database queries for member imports: the uploaded file, the progress and the result of each row."""
 
 from collections.abc import AsyncIterator, Mapping, Sequence
 from contextlib import asynccontextmanager
@@ -27,22 +27,23 @@ IMPORT_ROWS = paginated(
 )
 REFUSED_ROWS = IMPORT_ROWS.where(func.cardinality(import_rows.c.problems) > 0)
 ALL = paginated(IMPORTS_WITHOUT_FILE, imports.c.id, descending=True)
-"""All imports without their files, latest first."""
+"""Paginated query for all member imports, newest first, without the uploaded files."""
 
 _OF_IMPORT = import_rows.c.import_id == bindparam("id")
 _ROWS = select(import_rows).where(_OF_IMPORT).order_by(import_rows.c.line)
 
 
 class Overtaken(Exception):
-    """Another process has gone on with the import, because this one lost its lock."""
+    """Raised when this process lost its lock on a member import and another process has continued the import."""
 
 
 @dataclass(frozen=True, slots=True)
 class RowReport:
-    """The result of one row: its problems, or the id of the member that it created.
+    """The result of importing one row: its problems, or the id of the member that it created or updated.
 
-    ``entry``: what was read, until it is written, and for the first rows of a dry run. ``changes``: what a list with changes changes in a member.
-    ``is_unchanged``: the row changes nothing, and is not shown.
+    - ``entry``: the parsed values. They are stored until the row is written, and for the first rows of a dry run.
+    - ``changes``: the changes to the member, if the import updates existing members.
+    - ``is_unchanged``: True if the row changes nothing. Such a row is omitted from the report.
     """
 
     line: int
@@ -66,10 +67,14 @@ async def add_import(
     seen: str | None = None,
     for_all: Mapping[str, str] | None = None,
 ) -> str:
-    """Save a member list to be imported, or only checked (``dry_run``). Returns the id of the import.
+    """Queue an uploaded member list for import and return the import's id.
 
-    ``has_changes``: the list changes members instead of adding them. ``with_extras``: see ``Table``. ``for_all``: see ``checked_rows``.
-    ``joins_today``: see ``joining_today``. ``seen``: the import whose report the registrar has read.
+    - ``dry_run``: only validate the list.
+    - ``has_changes``: update existing members instead of adding new ones.
+    - ``with_extras``: import unrecognized columns as extra fields (see ``Table``).
+    - ``joins_today``: start all memberships today (see ``joining_today``).
+    - ``seen``: the id of an earlier import whose report the registrar has reviewed.
+    - ``for_all``: default values by column (see ``validate_member_rows``).
     """
     import_id = new_id("imp")
     await tx.add(
@@ -94,7 +99,7 @@ async def add_import(
 
 
 async def first_unfinished_at(tx: Transaction) -> datetime | None:
-    """When the first import that has not finished was requested, or None."""
+    """Return the creation time of the oldest unfinished member import, or None if there is none."""
     instant: datetime | None = await tx.value(
         "SELECT min(created_at) FROM imports WHERE status IN ('queued', 'checking')"
     )
@@ -103,7 +108,7 @@ async def first_unfinished_at(tx: Transaction) -> datetime | None:
 
 @dataclass(frozen=True, slots=True)
 class ImportJob:
-    """An import that is being checked or written."""
+    """A member import that is being validated or written, with its file and options."""
 
     id: str
     dry_run: bool
@@ -129,12 +134,13 @@ _BEGIN = (
 
 @asynccontextmanager
 async def next_unfinished(database: Database) -> AsyncIterator[ImportJob | None]:
-    """Lock the next import that is queued or was interrupted. Yields None if there is none.
+    """Lock and yield the next queued or interrupted member import, or yield None if there is none.
 
-    Imports with fewer attempts come first. The new attempt is committed before the import runs, so
-    that it counts even if the file crashes the process. The results of a check that was interrupted are deleted.
+    Imports with fewer attempts come first. The attempt counter is committed before the import runs, so that the attempt
+    counts even if the file crashes the process. Row results left by an interrupted validation are deleted.
     """
-    async with database.read() as db:  # without a transaction, each statement is committed
+    # There is no transaction here, so each statement is committed immediately.
+    async with database.read() as db:
         unfinished = await db.rows(
             "SELECT id FROM imports WHERE status IN ('queued', 'checking') ORDER BY attempts, id LIMIT 10"
         )
@@ -162,7 +168,7 @@ async def next_unfinished(database: Database) -> AsyncIterator[ImportJob | None]
 async def save_checked(
     tx: Transaction, import_id: str, total: int, checked: int, reports: Sequence[RowReport] = ()
 ) -> None:
-    """Save the results of some rows, how many rows the file has, and how many were checked."""
+    """Save the validation results of a batch of rows, and update the import's total and validated row counts."""
     shown = (report for report in reports if not report.is_unchanged)
     await tx.add(import_rows, *(to_row(import_rows, r, import_id=import_id) for r in shown))
     await tx.run(
@@ -176,9 +182,10 @@ async def save_checked(
 async def save_written(
     tx: Transaction, import_id: str, before: int, count: int, reports: Sequence[RowReport]
 ) -> None:
-    """Save the results among the ``count`` rows of this transaction. ``before``: how many were written before.
+    """Record that ``count`` more rows of an import were written, and save their results.
 
-    Raises Overtaken if another process has written them. Call it under the lock of the register.
+    ``before`` is the number of rows written by earlier transactions. Raises ``Overtaken`` if another process has
+    already written these rows. The caller must hold the register lock.
     """
     updated = await tx.value(
         """
@@ -196,13 +203,16 @@ async def save_written(
 
 
 async def save_rows(tx: Transaction, import_id: str, reports: Sequence[RowReport]) -> None:
-    """Save the results of rows that were checked before."""
+    """Overwrite the stored results of import rows that have already been validated."""
     await tx.save(import_rows, *(to_row(import_rows, r, import_id=import_id) for r in reports))
 
 
 @dataclass(frozen=True, slots=True)
 class StoredRow:
-    """A checked row of an import. It has an ``entry`` in a list of members, and ``changes`` in a list of changes."""
+    """A validated import row as stored in the database.
+
+    ``entry`` is set if the import adds members, and ``changes`` if it updates existing members.
+    """
 
     line: int
     problems: list[str]
@@ -221,7 +231,9 @@ _NEXT = (
 async def next_rows(
     tx: Transaction, import_id: str, most: int, *, line: int = 0, skip: int = 0
 ) -> list[StoredRow]:
-    """The checked rows of an import after this ``line``, without the first ``skip``."""
+    """Return up to ``limit`` validated rows of an import that come after ``line``, skipping the first ``skip`` of
+    them.
+    """
     return from_rows(StoredRow, await tx.rows(_NEXT, id=import_id, most=most, line=line, skip=skip))
 
 
@@ -231,14 +243,14 @@ _OF_MEMBERS = _ROWS.where(import_rows.c.member_id == any_(bindparam("members")))
 async def shown_changes(
     tx: Transaction, import_id: str, member_ids: Sequence[str]
 ) -> dict[str, tuple[ListedChange, ...]]:
-    """The old and new values that the report of an import shows for these members."""
+    """Return the changes that an import's report shows for the given members, keyed by member id."""
     rows = await tx.rows(_OF_MEMBERS, id=import_id, members=member_ids)
     return {row.member_id: row.changes for row in rows}
 
 
 @dataclass(frozen=True, slots=True)
 class JoinedUnit:
-    """A unit whose membership began with an import."""
+    """The names and join date of a unit that became a member through an import."""
 
     legal_name_zh: str
     legal_name_en: str
@@ -246,7 +258,7 @@ class JoinedUnit:
 
 
 async def joined_by(tx: Transaction, import_id: str) -> list[JoinedUnit]:
-    """The names and first days of the units that an import has made members, in the order of its list."""
+    """Return the names and join dates of the units that became members through an import, in file order."""
     return from_rows(
         JoinedUnit,
         await tx.rows(
@@ -265,7 +277,7 @@ async def joined_by(tx: Transaction, import_id: str) -> list[JoinedUnit]:
 
 
 async def last_change(tx: Transaction) -> int:
-    """The version of the last change of the register."""
+    """Return the current version of the member register, or 0 if the register has no changes yet."""
     return int(await tx.value("SELECT coalesce(max(version), 0) FROM register_changes"))
 
 
@@ -286,7 +298,7 @@ _OVERTAKEN = _ROWS.where(
 
 
 async def overtaken_rows(tx: Transaction, import_id: str, since: int) -> list[StoredRow]:
-    """The checked rows whose units the register has changed after the version ``since``."""
+    """Return an import's validated rows whose units have changed in the register after version ``since``."""
     return from_rows(StoredRow, await tx.rows(_OVERTAKEN, id=import_id, since=since))
 
 
@@ -302,14 +314,17 @@ _LAYOUT = (
 async def save_layout(
     tx: Transaction, import_id: str, left_out: Sequence[str], columns: Mapping[str, str]
 ) -> None:
-    """Save what is not read in the file, and the names of the columns that are."""
+    """Save which parts of an import's file are ignored, and the names of the columns that are imported."""
     await tx.run(_LAYOUT, import_id=import_id, left_out=list(left_out), columns=dict(columns))
 
 
 async def finish_import(
     tx: Transaction, import_id: str, status: str, *, shows_rows: bool = False
 ) -> int:
-    """Delete the file, and what was read in the rows unless a dry run ``shows_rows``. Returns the number of refused rows."""
+    """Set an import's final status and counts, delete its file, and return the number of rejected rows.
+
+    The parsed row values are deleted too, unless ``shows_rows`` is true, as it is for a dry run.
+    """
     if not shows_rows:
         await tx.run(
             "UPDATE import_rows SET entry = NULL WHERE import_id = :id AND entry IS NOT NULL",

@@ -1,4 +1,4 @@
-"""The tables of imports and of the result of each row."""
+"""Database tables for member imports and their per-row results."""
 
 from sqlalchemy import (
     ARRAY,

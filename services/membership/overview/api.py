@@ -1,4 +1,4 @@
-"""The names of joined, former and renamed members for the yearly report to the authority."""
+"""API route that lists new, former and renamed members for the annual report to the supervisory authority."""
 
 from datetime import date
 from typing import Annotated
@@ -22,7 +22,7 @@ router = APIRouter(prefix="/v1/register", tags=["register"], route_class=Service
 
 
 class ReportedChangeOut(View):
-    """A unit that joined, ceased or was renamed, with its names of that day."""
+    """A unit that joined, left or was renamed, with its names on the date of the change."""
 
     kind: MovementKind
     on: date
@@ -32,18 +32,26 @@ class ReportedChangeOut(View):
     legal_name_en: str
     former_name_zh: str | None
     former_name_en: str | None
-    ending: Annotated[Ending | None, Field(description="Why it ceased. Only for registrars.")]
+    ending: Annotated[
+        Ending | None,
+        Field(description="The reason why the membership ended. Shown only to registrars."),
+    ]
 
 
-@router.get("/report", dependencies=[Depends(READERS)], summary="Who joined, left and was renamed")
+@router.get(
+    "/report",
+    dependencies=[Depends(READERS)],
+    summary="List members that joined, left or were renamed",
+)
 async def list_reported_changes(
     ctx: CurrentContext,
     pager: CurrentPager,
-    from_day: Annotated[Day, Query(description="The first day.")],
-    to_day: Annotated[Day, Query(description="The last day.")],
+    from_day: Annotated[Day, Query(description="The first date of the reporting period.")],
+    to_day: Annotated[Day, Query(description="The last date of the reporting period.")],
 ) -> Page[ReportedChangeOut]:
-    """By day, as known now: without endings that were reversed, and with corrected days and names.
+    """List the units that joined, left or were renamed in a period, ordered by date.
 
+    The list reflects current data: reversed terminations are omitted, and corrected dates and names are used.
     `/v1/membership-figures` counts the same units.
     """
     sees_why = ctx.actor.has(Role.REGISTRAR)

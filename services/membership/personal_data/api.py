@@ -1,4 +1,4 @@
-"""``/v1/deletion-requests`` (PIPL, Art. 47), and the preview of what a retention period would delete."""
+"""API routes for personal data deletion requests (PIPL, Art. 47) and for previewing retention periods."""
 
 from collections import Counter
 from collections.abc import Sequence
@@ -37,23 +37,33 @@ router = APIRouter(prefix="/v1/deletion-requests", tags=["Personal data"], route
 
 
 class RequestDeletion(Body):
-    """Send `{}` for all that stands under your account. A registrar who fills in a field asks for somebody else."""
+    """A request to delete personal data.
+
+    Send `{}` to request the deletion of all data linked to your account. If a registrar sets either field, the request
+    is made on behalf of another person.
+    """
 
     model_config = sent({"person_email": "li.min@unit.example"})
 
     person_email: Annotated[
         Email | None,
         Field(
-            description="An address of the person. The registrars check that. The answer does not name the units in which only this address is found."
+            description="An e-mail address of the person, to be verified by the registrars. The response to the request does not name units that are found only through this address."
         ),
     ] = None
     person_account: Annotated[
-        Sub | None, Field(description="Only for registrars: `sub` at your own provider.")
+        Sub | None,
+        Field(
+            description="The person's account: the `sub` claim at the same identity provider as yours. Only registrars can set this."
+        ),
     ] = None
 
 
 class CloseDeletionRequest(Body):
-    """The person and the registrars read the reasons. They stay, so name nobody in them."""
+    """The reasons for closing a deletion request, visible to the person and the registrars.
+
+    The reasons are stored permanently, so do not include anyone's name.
+    """
 
     model_config = sent({"reasons": "未能核实该邮箱属于请求人。"})
 
@@ -61,7 +71,10 @@ class CloseDeletionRequest(Body):
 
 
 class DeletionRequestOut(View):
-    """A request and its answer. When it ends, it loses the address and the data."""
+    """A personal data deletion request and its response.
+
+    When the request ends, the e-mail address and the personal data found are removed from it.
+    """
 
     id: str
     object: Literal["deletion_request"] = "deletion_request"
@@ -76,8 +89,7 @@ class DeletionRequestOut(View):
     places: Annotated[
         Sequence[PlaceOut],
         Field(
-            description="The answer: a place without `kept_because` is deleted."
-            " Before it, a registrar who reads the single request sees what it would be."
+            description="The locations of the person's data, as the response to the request. Data without `kept_because` is deleted. While the request is open, a registrar who gets it by id sees a preview."
         ),
     ]
     allowed_actions: Sequence[str]
@@ -102,10 +114,15 @@ def _requesting(ctx: CurrentContext) -> Requesting:
     return Requesting(ctx.tx, ctx.actor, ctx.issuer)
 
 
-@router.post("", dependencies=ANYBODY, status_code=201, summary="Ask for a deletion")
+@router.post(
+    "", dependencies=ANYBODY, status_code=201, summary="Request the deletion of personal data"
+)
 @declares(AlreadyRequested, RoleMissing, location=True)
 async def request_deletion(body: RequestDeletion, ctx: CurrentContext) -> DeletionRequestOut:
-    """The registrars answer within 15 working days. `GET /v1/membership-personal-data` shows what can be deleted."""
+    """Submit a request to delete personal data. The registrars respond within 15 working days.
+
+    `GET /v1/membership-personal-data` shows which data can be deleted.
+    """
     account, address = body.person_account, body.person_email
     if ctx.actor.has(Role.REGISTRAR) and (account or address):
         subject = ctx.issuer.subject(account) if account else None
@@ -116,11 +133,11 @@ async def request_deletion(body: RequestDeletion, ctx: CurrentContext) -> Deleti
     return ctx.created(_shown(ctx, await _requesting(ctx).submit(subject, address)))
 
 
-@router.get("", dependencies=ANYBODY, summary="List requests for a deletion")
+@router.get("", dependencies=ANYBODY, summary="List personal data deletion requests")
 async def list_deletion_requests(
     ctx: CurrentContext, pager: CurrentPager
 ) -> Page[DeletionRequestOut]:
-    """Your own, newest first. Registrars see all."""
+    """List your own personal data deletion requests, newest first. Registrars see all requests."""
     return await pager.page(
         ctx.db,
         SEEN,
@@ -129,10 +146,10 @@ async def list_deletion_requests(
     )
 
 
-@router.get("/{request_id}", dependencies=ANYBODY, summary="Read a request for a deletion")
+@router.get("/{request_id}", dependencies=ANYBODY, summary="Get a personal data deletion request")
 @declares(NotFound)
 async def read_deletion_request(request_id: RequestId, ctx: CurrentContext) -> DeletionRequestOut:
-    """For the person and the registrars."""
+    """Get a personal data deletion request. Only the person concerned and the registrars can read it."""
     request = await get_request(ctx.db, request_id, ctx.actor)
     looks = request.status is RequestStatus.SUBMITTED and ctx.actor.has(Role.REGISTRAR)
     findings = await findings_of(ctx.db, request, ctx.issuer) if looks else ()
@@ -147,16 +164,26 @@ async def read_deletion_request(request_id: RequestId, ctx: CurrentContext) -> D
 )
 @declares(Outdated, approval=True)
 async def delete_personal_data(request_id: RequestId, ctx: CurrentContext) -> DeletionRequestOut:
-    """Another registrar must agree, unless nothing can be deleted. Nobody can undo it."""
+    """Carry out a deletion request by deleting the person's data that does not have to be retained.
+
+    A second registrar must approve, unless there is nothing to delete. The deletion cannot be undone.
+    """
     return _shown(ctx, await _requesting(ctx).delete(request_id))
 
 
-@router.post("/{request_id}/closing", dependencies=ANYBODY, summary="Close without a deletion")
+@router.post(
+    "/{request_id}/closing",
+    dependencies=ANYBODY,
+    summary="Close a deletion request without deleting data",
+)
 @declares(NotAllowedNow, NotFound)
 async def close_deletion_request(
     request_id: RequestId, body: CloseDeletionRequest, ctx: CurrentContext
 ) -> DeletionRequestOut:
-    """The person takes the request back, or a registrar refuses it. The person can ask again."""
+    """Close a deletion request because the person withdraws it or a registrar refuses it.
+
+    No data is deleted, and the person can submit a new request.
+    """
     return _shown(ctx, await _requesting(ctx).close(request_id, body.reasons))
 
 
@@ -166,7 +193,9 @@ retention_router = APIRouter(
 
 
 class DeletableOut(View):
-    """The entries with personal data that fall under one house rule, and went out of use in one year."""
+    """The number of deletable records with personal data that fall under one retention rule and went out of use in one
+    year.
+    """
 
     rule: Annotated[str, Field(examples=["keeping.contacts"])]
     year: int
@@ -174,16 +203,22 @@ class DeletableOut(View):
 
 
 class DeletablesOut(View):
-    """Personal data that the record does not need."""
+    """Counts of the personal data that does not have to be retained, by retention rule and year."""
 
     items: list[DeletableOut]
 
 
 @retention_router.get(
-    "/deletable", dependencies=[Depends(READERS)], summary="Count what a term would delete"
+    "/deletable",
+    dependencies=[Depends(READERS)],
+    summary="Preview what retention periods would delete",
 )
 async def count_deletable(ctx: CurrentContext) -> DeletablesOut:
-    """Look here before you set a house rule `keeping.…`. It also applies to earlier years."""
+    """Count the records with personal data that a retention period could delete, by rule and year.
+
+    Check this before you set a `keeping.…` house rule, because a retention period also applies to data from earlier
+    years.
+    """
     held = await find_deletable(ctx.db)
     counts = Counter((TERMS[one.place.kind], one.over_on.year) for one in held if one.over_on)
     items = [DeletableOut(rule=r, year=y, count=n) for (r, y), n in sorted(counts.items())]

@@ -1,6 +1,6 @@
-"""Where personal data are stored and what must be retained; deletion requests; retention periods (PIPL, Art. 47).
+"""Domain rules for personal data: storage locations, deletion requests and retention periods (PIPL, Art. 47).
 
-Retention periods are house rules. None is set by default.
+Retention periods are house rules, which the association sets itself. None is set by default.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -15,21 +15,28 @@ from shared.kernel.rulebook import Rulebook
 from shared.kernel.terms import working_days_after
 
 AFTER_EXIT_TERMS = ("inbox.after_exit_term", "violation.after_exit_term")
-"""A case can be opened against a unit that has left, and it can read its inbox, until these terms end."""
+"""The rulebook keys of the periods during which a former member can still read its inbox or face a violation case."""
 
 PROMISED = (KeptBecause.AFTER_EXIT, KeptBecause.OPEN_MATTER)
-"""What is kept for these reasons is deleted when they end, without another request."""
+"""The temporary reasons for retaining personal data after a deletion request.
+
+Data retained for one of these reasons is deleted automatically once the reason no longer applies.
+"""
 
 WHOLE, CONTACT_PART, ENTRUSTED_PART = range(3)
-"""The parts of an application. Somebody who is only named in it can have their part deleted, and no more."""
+"""The separately erasable parts of a membership application.
+
+A person who is only mentioned in an application can have their own part deleted, but nothing else.
+"""
 
 
 @dataclass(frozen=True, slots=True, order=True)
 class Place:
-    """What can be deleted, without saying whose it is.
+    """A reference to an erasable piece of personal data, which does not reveal whose data it is.
 
-    ``id``: of the application, mandate or invitation. For a contact, it is that of the member, and ``version`` is the
-    register version with which its particulars were entered. For an application, ``version`` is the part.
+    ``id`` is the id of the application, mandate or invitation. For an application, ``version`` selects the part to
+    erase. For contact details, ``id`` is the member id and ``version`` is the register version in which the details
+    were recorded.
     """
 
     kind: PlaceKind
@@ -39,10 +46,12 @@ class Place:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Held:
-    """A place that still has personal data.
+    """Personal data that is still stored at one location, with the facts that determine whether it can be deleted.
 
-    ``over_on``: since when it is not in use; None while it is. ``is_last``: the last contact of a unit that has left.
-    ``has_open_matter``: a case or petition of the unit is open. ``is_basis``: a present member has joined by it.
+    - ``over_on``: the date on which the data went out of use, or None if it is still in use.
+    - ``is_last``: True for the last contact details of a former member.
+    - ``has_open_matter``: True if the unit has an open case or petition.
+    - ``is_basis``: True for the application through which a current member joined.
     """
 
     place: Place
@@ -56,7 +65,10 @@ class Held:
     is_basis: bool = False
 
     def finding(self, rulebook: Rulebook, today: date) -> Finding:
-        """What a person is told about it. It can be deleted if ``kept_because`` is None."""
+        """Describe this data for the person concerned, including why and until when it must be retained.
+
+        The data can be deleted if the result's ``kept_because`` is None.
+        """
         because, until = None, None
         if self.over_on is None:
             because = KeptBecause.IN_USE
@@ -74,14 +86,14 @@ class Held:
 
 
 WORKING_DAYS = 15
-"""How long the registrars have for the answer."""
+"""The number of working days within which the registrars must respond to a deletion request."""
 
 UNSEARCHED = (
     Finding(PlaceKind.FREE_TEXT),
     Finding(PlaceKind.SENDER),
     Finding(PlaceKind.UNREAD_MESSAGE, kept_because=KeptBecause.REPAIR),
 )
-"""Where no account or address finds a person."""
+"""Findings for the storage locations that cannot be searched by account or e-mail address."""
 
 ELSEWHERE = (
     Finding(PlaceKind.ACCOUNT),
@@ -90,21 +102,24 @@ ELSEWHERE = (
     Finding(PlaceKind.ELSEWHERE, kept_because=KeptBecause.NOT_SHOWN),
     *UNSEARCHED,
 )
-"""What every answer names as kept, because registrars must not learn what other services have about a person."""
+"""Generic findings that every response to a deletion request lists as retained.
+
+They are the same for everyone, because registrars must not learn what other services store about a person.
+"""
 
 
 def without_unit(finding: Finding) -> Finding:
-    """``finding`` without what shows which unit it is about."""
+    """Return a copy of ``finding`` without the details that would reveal which unit it concerns."""
     return Finding(finding.kind, kept_because=finding.kept_because)
 
 
 def last_day(asked_on: date, rulebook: Rulebook) -> date:
-    """The last day for the answer."""
+    """Return the deadline for responding to a deletion request submitted on ``asked_on``."""
     return working_days_after(asked_on, WORKING_DAYS, rulebook.countries, rulebook.days)
 
 
 class RequestStatus(StrEnum):
-    """The status of a request. ``closed``: it ended without a deletion."""
+    """The status of a personal data deletion request. `closed` means that it ended without a deletion."""
 
     SUBMITTED = "submitted"
     ANSWERED = "answered"
@@ -112,7 +127,7 @@ class RequestStatus(StrEnum):
 
 
 class RequestAction(StrEnum):
-    """The actions on a request. Each has the name of its route."""
+    """An action on a personal data deletion request. Each value is the last path segment of its route."""
 
     DELETION = "deletion"
     CLOSING = "closing"
@@ -129,7 +144,11 @@ REQUEST = Lifecycle("deletion request", RequestStatus.SUBMITTED,
 
 @dataclass(slots=True, kw_only=True)
 class DeletionRequest:
-    """``subject``: the person's account. ``address``: an e-mail address that nobody has verified. ``findings``: the answer."""
+    """A request to delete a person's data.
+
+    ``subject`` is the person's account, and ``address`` is an unverified e-mail address. ``findings`` is the response,
+    which lists what was deleted and what is retained.
+    """
 
     id: str
     entered_by: Subject
@@ -144,7 +163,10 @@ class DeletionRequest:
     version: int = 1
 
     def identities(self, issuer: Issuer) -> list[tuple[Subject | None, str | None]]:
-        """The accounts and addresses to search for. Where people sign in by e-mail, each is also the other."""
+        """Return the ``(account, e-mail address)`` pairs by which to search for the person's data.
+
+        If users sign in by e-mail, the account is derived from the address and vice versa.
+        """
         found: list[tuple[Subject | None, str | None]] = []
         if self.subject:
             found.append((self.subject, issuer.address_of(self.subject)))
@@ -155,16 +177,20 @@ class DeletionRequest:
 
     @property
     def is_own(self) -> bool:
-        """Whether the person entered it, and can therefore read the answer."""
+        """Whether the person concerned submitted the request themselves, and can therefore read the response."""
         return self.subject == self.entered_by
 
     def open_to(self, actor: Actor) -> list[str]:
-        """What the caller can do with it."""
+        """Return the actions that ``actor`` can currently perform on this deletion request."""
         has = {"registrar": actor.has(Role.REGISTRAR), "person": actor.subject == self.subject}
         return REQUEST.open_to({capacity for capacity in has if has[capacity]}, self.status)
 
     def end(self, action: RequestAction, now: datetime, findings: Iterable[Finding] = ()) -> None:
-        """Keep the answer without the data. Only the account of a person who asked in person stays, so that they can read it."""
+        """End the deletion request with ``action``, storing the findings without their personal data.
+
+        The e-mail address is removed. The account is retained only if the person submitted the request themselves, so
+        that they can read the response.
+        """
         self.status = REQUEST.after(self.status, action)
         self.findings = tuple(replace(finding, values={}) for finding in findings)
         self.subject = self.subject if self.is_own else None
@@ -181,16 +207,20 @@ TERMS: Mapping[PlaceKind, str] = {
 
 
 def has_terms(rulebook: Rulebook) -> bool:
-    """True if the office has set a term."""
+    """Check whether the rulebook sets a retention period for any kind of personal data in this service."""
     return any(map(rulebook.retention_term, TERMS.values()))
 
 
 def is_outdated(held: Held, rulebook: Rulebook, today: date) -> bool:
-    """True after the last day of its term, which begins when it is out of use."""
+    """Check whether the data's retention period has expired. The period starts when the data goes out of use."""
     term = rulebook.retention_term(TERMS[held.place.kind])
     return term is not None and held.over_on is not None and term.last_day(held.over_on) < today
 
 
 def is_outdated_after_grace(held: Held, rulebooks: Sequence[Rulebook], today: date) -> bool:
-    """True if it is outdated under each of ``rulebooks``: those that were in force within the last ``GRACE``."""
+    """Check whether the data's retention period has expired under every one of ``rulebooks``.
+
+    Callers pass all rulebook versions that were in force during the grace period (``GRACE``), so that a new or
+    shortened retention period does not delete anything immediately.
+    """
     return all(is_outdated(held, rulebook, today) for rulebook in rulebooks)

@@ -1,11 +1,11 @@
-"""API errors about requests to delete personal data."""
+"""API errors for personal data deletion requests."""
 
 from shared.kernel.errors import Conflict
 from shared.kernel.text import Text
 
 
 class AlreadyRequested(Conflict):
-    """Your earlier request still waits for its answer. To ask for something else, close it first."""
+    """Your earlier request is still awaiting a response. To submit a different request, close the earlier one first."""
 
     zh = "您此前的请求尚待答复。如需提出其他请求，请先结束该请求。"
-    title = Text("已有待答复的请求", "A request is open")
+    title = Text("已有待答复的请求", "A request is already pending")

@@ -1,6 +1,6 @@
-"""Deletes personal data with all copies: on request, at the end of a retention period, and again after a restore.
+"""Deletion of personal data and all its copies: on request, after a retention period, and again after a restore.
 
-A request needs two registrars.
+A deletion on request needs the approval of two registrars.
 """
 
 from collections.abc import Iterable, Sequence
@@ -50,14 +50,17 @@ PLACES_IN_AN_EVENT = 500
 
 
 async def find_deletable(db: Reader) -> list[Held]:
-    """All personal data that the record does not need."""
+    """Return all stored personal data that does not have to be retained."""
     rulebook, today = await rulebook_in_force(db), await db.read_today()
     held = await find_held(db)
     return [one for one in held if one.finding(rulebook, today).kept_because is None]
 
 
 async def delete_places(tx: Transaction, places: Sequence[Place]) -> None:
-    """Empty ``places``, whether or not they must be kept. Those that are empty already, or do not exist, do no harm."""
+    """Erase the personal data at the given locations, without checking whether it must be retained.
+
+    Locations that are already erased or do not exist are harmless.
+    """
     await lock_register(tx)
     for start in range(0, len(places), PLACES_IN_AN_EVENT):
         await _delete(tx, places[start : start + PLACES_IN_AN_EVENT])
@@ -86,7 +89,10 @@ async def _delete(tx: Transaction, places: Sequence[Place]) -> None:
 
 
 async def delete_as_promised(tx: Transaction) -> int:
-    """Delete what a person has asked for, once it need not be kept. Returns the number of places."""
+    """Carry out the deferred deletions whose data no longer has to be retained.
+
+    These deletions were requested earlier by the people concerned. Returns the number of locations erased.
+    """
     promised = set(await store.list_deletions(tx, waiting=True))
     if not promised:
         return 0
@@ -100,7 +106,7 @@ Identity = tuple[Subject | None, str | None]
 
 
 async def find_personal(db: Reader, subject: Subject | None, address: str | None) -> list[Finding]:
-    """All that membership has about a person."""
+    """Return all personal data that the membership service stores for an account or e-mail address."""
     places = await _places(db, [(subject, address)])
     return [
         *places.values(),
@@ -110,7 +116,10 @@ async def find_personal(db: Reader, subject: Subject | None, address: str | None
 
 
 async def findings_of(db: Reader, request: DeletionRequest, issuer: Issuer) -> list[Finding]:
-    """What an answer would say today. It has the person's acts in one line."""
+    """Return the findings that the response to a deletion request would contain today.
+
+    The person's audit log entries are not listed individually, but covered by a single generic finding.
+    """
     identities = request.identities(issuer)
     record = [one for identity in identities for one in await find_record(db, *identity)]
     places = await _places(db, identities)
@@ -118,7 +127,11 @@ async def findings_of(db: Reader, request: DeletionRequest, issuer: Issuer) -> l
 
 
 async def _answer_to(db: Reader, request: DeletionRequest, issuer: Issuer) -> list[Finding]:
-    """The findings for the answer. Anybody can name any address, so what only that address finds does not show its unit."""
+    """Return the findings to store as the response to a deletion request.
+
+    Anyone can claim any e-mail address. If the person submitted the request, findings that match only the claimed
+    address therefore do not reveal their unit.
+    """
     findings = await findings_of(db, request, issuer)
     if not request.is_own or request.address is None:
         return findings
@@ -137,7 +150,10 @@ async def _places(db: Reader, identities: Iterable[Identity]) -> dict[Place, Fin
 
 
 async def move_requests(tx: Transaction) -> None:
-    """Count the working days again after days were entered. A last day never moves back."""
+    """Recalculate the deadlines of open deletion requests after the calendar of non-working days has changed.
+
+    A deadline is never moved to an earlier date.
+    """
     rulebook = await rulebook_in_force(tx)
     for request in await running_requests(tx):
         due_on = last_day(civil_day(request.created_at, tx.zone), rulebook)
@@ -148,14 +164,18 @@ async def move_requests(tx: Transaction) -> None:
 
 @dataclass(frozen=True, slots=True)
 class Requesting:
-    """What the caller ``by`` does about requests."""
+    """The operations on personal data deletion requests, performed by the caller ``by``."""
 
     tx: Transaction
     by: Actor
     issuer: Issuer
 
     async def submit(self, subject: Subject | None, address: str | None) -> DeletionRequest:
-        """Enter a request, and tell the registrars. Raises AlreadyRequested."""
+        """Create a deletion request and notify the registrars.
+
+        Raises ``AlreadyRequested`` if the caller requests the deletion of their own data and already has an open
+        request.
+        """
         tx, own = self.tx, subject_of(self.by)
         if subject == own:
             await store.lock_requests_of(tx, own)
@@ -175,7 +195,10 @@ class Requesting:
         return request
 
     async def delete(self, request_id: str) -> DeletionRequest:
-        """Delete what the record does not need. The last contact of a former unit follows when it is not needed either."""
+        """Carry out a deletion request by erasing the person's data that does not have to be retained.
+
+        The last contact details of a former member are erased later, once they are no longer needed.
+        """
         tx = self.tx
         await lock_register(tx)
         request = await get_request(tx, request_id, self.by)
@@ -191,7 +214,7 @@ class Requesting:
         return await self._end(request, RequestAction.DELETION, findings)
 
     async def close(self, request_id: str, reasons: str) -> DeletionRequest:
-        """End a request without a deletion: the person takes it back, or a registrar refuses it."""
+        """Close a deletion request without deleting data, because the person withdraws it or a registrar refuses it."""
         request = await get_request(self.tx, request_id, self.by)
         request.reasons = reasons
         return await self._end(request, RequestAction.CLOSING, [])
@@ -210,7 +233,10 @@ class Requesting:
 
 
 def _question(request: DeletionRequest, findings: list[Finding]) -> Question:
-    """It is kept for good, so it names places and no person."""
+    """Build the summary of a deletion that a second registrar is asked to approve.
+
+    The summary is stored permanently, so it lists only the locations of the data and does not name the person.
+    """
     number = short_id(request.id)
     return Question(
         title=Text(f"删除个人信息（请求{number}）", f"Delete personal data (request {number})"),
@@ -223,11 +249,14 @@ def _question(request: DeletionRequest, findings: list[Finding]) -> Question:
 
 
 async def delete_outdated(tx: Transaction) -> int:
-    """Delete some of what is older than its term, unless the record needs it. The timer comes again for the rest."""
+    """Erase one batch of personal data whose retention period has expired, and return the number of locations erased.
+
+    Data that must still be retained for another reason is skipped. Later runs of the timer erase the remaining batches.
+    """
     rulebooks = await rulebooks_since(tx, tx.now - GRACE)
     if not all(map(has_terms, rulebooks)):
-        return 0  # nothing can be outdated, so the register need not be locked
-    await lock_register(tx)  # so that nothing comes into use again meanwhile
+        return 0  # Nothing can have expired, so avoid locking the register.
+    await lock_register(tx)  # Prevent the data from coming back into use during the deletion.
     held = await find_deletable(tx)
     outdated = (one for one in held if is_outdated_after_grace(one, rulebooks, tx.today))
     due = [one.place for one in outdated][:PLACES_IN_AN_EVENT]
@@ -236,9 +265,11 @@ async def delete_outdated(tx: Transaction) -> int:
 
 
 async def repeat_deletions(tx: Transaction, listed: Sequence[ListedDeletion]) -> int:
-    """Carry out the deletions that a restored database does not know, also of what is still in use there. Promises are renewed.
+    """Reapply the personal data deletions that are missing from a database restored from a backup.
 
-    A line with ``entered_at`` applies only to the contact that was entered then. Any other line is carried out once.
+    Data is erased even if it is still in use in the restored database, and deferred deletions are recorded again. An
+    entry with ``entered_at`` applies only to the contact details recorded at that time. Any other entry is applied only
+    once. Returns the number of locations erased.
     """
     exact = [one for one in listed if one.entered_at]
     present = await store.contacts_entered_at(tx, [one.id for one in exact])

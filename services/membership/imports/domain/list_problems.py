@@ -1,4 +1,7 @@
-"""Says to people, in Chinese and English, what is wrong with a member list. Reports keep the short English form."""
+"""User-facing Chinese and English messages for the problems found in an imported member list.
+
+Import reports store only the short English form of each problem, which is the lookup key here.
+"""
 
 import re
 
@@ -10,7 +13,7 @@ from shared.kernel.list_columns import NAMES
 from shared.kernel.text import Text
 
 REASONS = {
-    # the file
+    # Problems with the file
     "neither UTF-8 nor GB18030": Text(
         "无法识别文件编码。请另存为“CSV UTF-8”或 XLSX 工作簿。",
         "The encoding of the file is unknown. Save it as “CSV UTF-8” or as an XLSX workbook.",
@@ -46,7 +49,7 @@ REASONS = {
         "因内部错误未能处理，名册未作更改。",
         "An internal error stopped the import. The register did not change.",
     ),
-    # the header
+    # Problems with the header
     "no rows": Text("名单是空的。", "The list is empty."),
     "missing column": Text("缺少此列。", "This column is missing."),
     DUPLICATE: Text(
@@ -64,7 +67,7 @@ REASONS = {
         "本系统不以邮箱登录。请删除此列，导入后签发启用码。",
         "People do not sign in by e-mail here. Remove this column, and issue access codes after the import.",
     ),
-    # a row
+    # Problems with a row
     "a cell is too long": Text("有单元格内容过长。", "A cell is too long."),
     "too few columns": Text("列数比列名少。", "The row has fewer columns than the header."),
     "too many columns": Text("列数比列名多。", "The row has more columns than the header."),
@@ -166,7 +169,7 @@ REASONS = {
         " use the page of the member, or download the register again.",
     ),
 }
-"""Each ``%s`` stands for a number."""
+"""The user-facing message for each import problem, keyed by its short form. Each ``%s`` stands for a number."""
 
 _NUMBER = re.compile(r"\d+")
 
@@ -177,10 +180,14 @@ def _title_of(code: str) -> Text | None:
 
 
 def explained(problem: str) -> tuple[str | None, Text]:
-    """The column that ``problem`` of a report is about, or None, and what is wrong."""
+    """Translate a problem from an import report into a user-facing message.
+
+    Returns a tuple of the affected column's key (None if the problem has no column) and the bilingual message.
+    """
     column, _, reason = problem.partition(": ")
     if column not in NAMES:
-        column, _, reason = problem.rpartition(": ")  # an extra, whose name can have a colon
+        # The column may be an extra field, whose name can contain a colon.
+        column, _, reason = problem.rpartition(": ")
         if problem in REASONS or reason not in REASONS:
             column, reason = "", problem
     found = (

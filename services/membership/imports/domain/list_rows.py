@@ -1,4 +1,7 @@
-"""The rows of a member list that are no units of their own: they are left out, and the report has their words."""
+"""Handling of the rows in a member list that do not describe a unit, such as titles, totals and repeated headers.
+
+These rows are skipped, and their text is listed in the import report.
+"""
 
 from collections.abc import Iterable, Iterator, Sequence
 
@@ -12,21 +15,28 @@ MOST_NOTES, NOTE_LENGTH = 2_000, 200
 
 
 def texts_of(cells: Sequence[Cell] | Problem) -> list[str]:
-    """The cells as a person reads them."""
+    """Convert a row's cells to display strings. Returns an empty list for an unreadable row."""
     if isinstance(cells, Problem):
         return []
     return [c if isinstance(c, str) else "#" if isinstance(c, NotText) else str(c) for c in cells]
 
 
 def note_of(line: int, cells: Sequence[Cell] | Problem) -> str:
-    """The line of a row, and its own words."""
+    """Describe a skipped row for the import report, as its line number followed by its text.
+
+    Text repeated from a merged cell above is omitted.
+    """
     own = (cell.strip()[:LONGEST] for cell in texts_of(cells) if not isinstance(cell, FromAbove))
     words = " ".join(" ".join(own).split())
     return f"{line}: {''.join(filter(str.isprintable, words[:NOTE_LENGTH]))}"
 
 
 def names_in_two_rows(upper: Sequence[str], lower: Sequence[str]) -> list[str] | None:
-    """The column names, if ``lower`` divides some of ``upper``, as 电话 and 邮箱 do below 联系方式. Otherwise None."""
+    """Combine a two-row header into one list of column names, or return None if ``lower`` is not a header row.
+
+    In a two-row header, ``lower`` subdivides some headings of ``upper``, such as 电话 (phone) and 邮箱 (e-mail) below 联系方式
+    (contact details).
+    """
     lower = ["" if isinstance(cell, FromAbove) else cell.strip() for cell in lower]
     width = max(len(upper), len(lower))
     pairs = list(zip([*upper, *[""] * width][:width], [*lower, *[""] * width], strict=False))
@@ -50,9 +60,10 @@ def unit_rows(
     headers: Sequence[Sequence[str]],
     notes: list[str],
 ) -> Iterator[NumberedCells]:
-    """The rows that are or might be units. The others are added to ``notes``, which has the rows above the ``headers``.
+    """Yield the rows that may describe a unit, and append the text of all other rows to ``notes``.
 
-    Rows beyond ``MOST_NOTES`` stay, and are refused: so many notes are a mistake.
+    ``notes`` initially holds the title rows above the ``headers``. So many skipped rows that ``notes`` reaches
+    ``MAX_NOTES`` indicate a mistake, so any further ones are yielded and fail validation.
     """
     unit: NumberedCells | None = None
     titles = " ".join(notes)
@@ -75,7 +86,10 @@ def unit_rows(
 
 
 def _continues(texts: Sequence[str], meanings: Sequence[str]) -> bool:
-    """Whether name and identifier are merged with the row above, as for a second contact person."""
+    """Check whether a row continues the unit above it, for example to list a second contact person.
+
+    In such a row, the name and identifier cells are merged with those of the row above.
+    """
     keys = {m: text for m, text in zip(meanings, texts, strict=False) if m in KEYS and text}
     return "identifier" in keys and all(isinstance(text, FromAbove) for text in keys.values())
 
@@ -83,7 +97,10 @@ def _continues(texts: Sequence[str], meanings: Sequence[str]) -> bool:
 def _with_sectors(
     unit: NumberedCells, texts: Sequence[str], meanings: Sequence[str]
 ) -> NumberedCells:
-    """A unit has several sectors, but one value in each other column: the first."""
+    """Return the row ``unit`` with the sectors from its continuation row ``texts`` appended.
+
+    A unit can have several sectors. In all other columns, only the value of its first row is used.
+    """
     line, cells = unit
     if isinstance(cells, Problem):
         return unit

@@ -1,4 +1,4 @@
-"""Read member lists from XLSX workbooks. No other module uses openpyxl."""
+"""XLSX parsing for member lists. This is the only module that uses openpyxl."""
 
 import io
 from collections import defaultdict
@@ -20,20 +20,20 @@ XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 MOST_CHARACTERS = 32_767
 MOST_EXACT = 10**15
 LAST_SERIAL_DAY = 2_958_465
-"""31 December 9999. A day that is written as eight digits is a larger number."""
+"""The Excel serial number of 31 December 9999. A date typed as eight digits (YYYYMMDD) is always larger."""
 ACROSS = 3
 SEVERAL_SHEETS = "rows on several sheets: move them to the first one, or hide the others"
 
 
 def workbook_rows(data: bytes, left_out: list[str] | None = None) -> Iterator[NumberedCells]:
-    """The rows of the first visible sheet with their numbers, each at least as wide as those above it.
+    """Yield the rows of a workbook's first visible sheet with their row numbers.
 
-    A formula counts as the value stored for it, and a merged cell for all its rows. Macros, links, charts, hidden sheets, columns after
-    the hundredth and rows after the last value are ignored, and also visible sheets that have fewer
-    columns than a list. Raises MemberListUnreadable if the file is not a workbook, is larger than a
-    member list can be, or has lists on several sheets.
+    Each row is padded to the width of the widest row above it. A formula is read as its cached value, and a merged
+    cell's value is repeated in all its rows. Macros, links, charts, hidden sheets, columns after the 100th and rows
+    after the last value are ignored, as are visible sheets with too few columns to be a member list. The names of
+    ignored non-empty sheets are appended to ``left_out``.
 
-    ``left_out`` gets the names of the ignored sheets that have values.
+    Raises ``MemberListUnreadable`` if the file is not a workbook, is too large, or has lists on several sheets.
     """
     try:
         with LimitedArchive(data) as archive:
@@ -52,7 +52,7 @@ def workbook_rows(data: bytes, left_out: list[str] | None = None) -> Iterator[Nu
         raise
     except MemoryError:
         raise MemberListUnreadable(reason=TOO_LARGE) from None
-    except Exception:  # a hostile file can make the parser raise anything
+    except Exception:  # A malicious file can make the parser raise any exception.
         raise MemberListUnreadable(reason=NO_WORKBOOK) from None
 
 
@@ -60,7 +60,7 @@ def _sheets(data: bytes, archive: LimitedArchive) -> Sequence[Any]:
     from openpyxl.reader.excel import ExcelReader  # noqa: PLC0415 - loaded only by a process that reads a workbook
 
     class Reader(ExcelReader):
-        """Skips chart sheets."""
+        """An openpyxl workbook reader that skips chart sheets."""
 
         def read_chartsheet(self, *_: object) -> None:
             pass
@@ -68,7 +68,7 @@ def _sheets(data: bytes, archive: LimitedArchive) -> Sequence[Any]:
     reader: Any = Reader(io.BytesIO(data), read_only=True, data_only=True, keep_links=False)
     reader.archive = archive
     reader.read()
-    reader.wb._date_formats = set()  # noqa: SLF001 - openpyxl would make an error of 20140821 in a column of dates
+    reader.wb._date_formats = set()  # noqa: SLF001 - openpyxl would turn 20140821 in a date column into an error value
     return list(reader.wb.worksheets)
 
 
@@ -79,12 +79,12 @@ def _rows_of(sheet: Any, archive: LimitedArchive) -> Iterator[NumberedCells]:
 
 
 def _part_of(sheet: Any) -> str:
-    part: str = sheet._worksheet_path  # noqa: SLF001 - openpyxl can give a sheet another title than the file, so no name leads here
+    part: str = sheet._worksheet_path  # noqa: SLF001 - openpyxl can rename a sheet, so its title cannot be used to find the part
     return part
 
 
 def _is_list(rows: Iterator[NumberedCells]) -> bool:
-    """Whether a row has as many values as that of a member."""
+    """Check whether a sheet looks like a member list, meaning that some row has enough values to describe a member."""
     return any(
         not isinstance(cells, Problem) and sum(cell != "" for cell in cells) >= len(COLUMNS)
         for _, cells in rows
@@ -107,7 +107,7 @@ def _values(rows: Iterator[Sequence[Any]]) -> Iterator[list[Cell]]:
 
 
 def _unmerged(rows: Iterator[list[Cell]], ranges: Sequence[str]) -> Iterator[list[Cell]]:
-    """``rows`` with the value of a merged cell in each of its rows that is not blank."""
+    """Yield ``rows`` with the value of each vertically merged cell repeated in the non-blank rows that it spans."""
     from openpyxl.utils.cell import range_boundaries  # noqa: PLC0415
 
     beginning = defaultdict(list)

@@ -1,4 +1,4 @@
-"""The tables of membership."""
+"""Create the initial tables of the membership service."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,6 +1,7 @@
-"""Count the changes of members. Store who handled an application, and who released a claim code.
+"""Add a revision counter for member changes, and record who handled an application and who approved a claim code.
 
-A legal entity can now have several applications, so the table with its only one goes. Existing claim codes stay valid.
+A legal entity can have several applications from this revision on, so ``live_entities``, which allowed only one, is
+dropped. Existing claim codes stay valid.
 """
 
 import sqlalchemy as sa

@@ -1,4 +1,4 @@
-"""Add invitations, and find the mandates of a person."""
+"""Add invitations, and an index for looking up a person's mandates."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Announce the contact addresses of all members, which later changes announce themselves."""
+"""Publish the contact e-mail addresses of all current members as events. Later changes publish their own events."""
 
 from alembic import op
 

@@ -1,4 +1,4 @@
-"""Keep the first rows of a checked list as they were read, and the sheets that were left out."""
+"""Add columns for the parsed values of an import's first rows and for the names of its ignored sheets."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Count how many processes a message has ended."""
+"""Add ``poison_messages.tries``, which counts how many processes died while handling a message."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,7 @@
-"""Store who entered and confirmed an ending, and what the units say. Announced endings take effect as announced."""
+"""Record who submitted and who approved a membership termination, and the units' objections to it.
+
+Terminations that are already scheduled take effect as planned.
+"""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Store who gets a claim code by the list of members, and who was left out at its release."""
+"""Record the account to which a member import assigns a claim code, and why redeeming it automatically failed."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Calendar addresses."""
+"""Add the table for secret calendar subscription URLs."""
 
 import sqlalchemy as sa
 from alembic import op

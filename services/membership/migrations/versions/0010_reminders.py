@@ -1,4 +1,4 @@
-"""Reminders of applications, and mandates that registrars end."""
+"""Add columns for application reminders and for the revocation of mandates by registrars."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Corrections of members' entries that wait for a second registrar, lists that change members, and files in chunks."""
+"""Add member corrections pending approval, imports that update members, and chunked storage for documents."""
 
 import sqlalchemy as sa
 from alembic import op

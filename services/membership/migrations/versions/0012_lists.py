@@ -1,4 +1,4 @@
-"""The names of the columns that an import read."""
+"""Add ``imports.columns``, which stores the names of the columns read from the imported file."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Names and people in the form in which they are searched."""
+"""Add normalized search columns for unit names, contact details and representatives."""
 
 from shared.db.migrations import create_searchable, drop_searchable
 

@@ -1,4 +1,4 @@
-"""How many rows of a list have been entered in the register."""
+"""Add ``imports.rows_written``, the number of rows that an import has written to the register."""
 
 import sqlalchemy as sa
 from alembic import op

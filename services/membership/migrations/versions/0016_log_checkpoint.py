@@ -1,4 +1,4 @@
-"""The newest checkpoint of the public log, for bulletins."""
+"""Add a column for the latest checkpoint of the public log, which is included in bulletins."""
 
 import sqlalchemy as sa
 from alembic import op

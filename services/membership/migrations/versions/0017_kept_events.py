@@ -1,4 +1,4 @@
-"""Mark the events that a release did not understand, so that one that knows their types can handle them."""
+"""Add a flag for incoming events of an unknown type, so that a release that supports the type can process them."""
 
 import sqlalchemy as sa
 from alembic import op
@@ -10,7 +10,7 @@ KEPT = sa.text("status = 'done' AND is_understood IS NOT TRUE")
 
 
 def upgrade() -> None:
-    # Only events from now on can be in doubt.
+    # Existing events count as understood. Only events received after this migration can be in doubt.
     op.add_column("incoming_events", sa.Column("is_understood", sa.Boolean, server_default="true"))
     op.alter_column("incoming_events", "is_understood", server_default=None)
     op.create_index("ix_incoming_events_kept", "incoming_events", ["type"], postgresql_where=KEPT)

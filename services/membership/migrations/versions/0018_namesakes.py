@@ -1,4 +1,4 @@
-"""Find the units with a name at once, because each row of a list asks for them."""
+"""Add indexes for looking up units by name, because an import checks every row for a duplicate name."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Record which wording of the convention a unit signs."""
+"""Record which version of the convention's text a unit signs when it joins."""
 
 import sqlalchemy as sa
 from alembic import op

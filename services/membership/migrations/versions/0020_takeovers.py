@@ -1,4 +1,4 @@
-"""Record when a new legal representative has kept what the predecessor left."""
+"""Record when a new legal representative confirmed the delegates and settings inherited from the predecessor."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,7 @@
-"""The legal representative for whom a claim code was issued. Codes that are in the post get the one of that day."""
+"""Record the name of the legal representative for whom a claim code was issued.
+
+Existing unused codes are backfilled with the legal representative on their issue date.
+"""
 
 import sqlalchemy as sa
 from alembic import op
@@ -6,7 +9,7 @@ from alembic import op
 revision = "0021"
 down_revision = "0020"
 
-# The time zone of the organ is not known here. None is more than 14 hours ahead.
+# The association's time zone is not available here, so assume the largest possible offset, UTC+14.
 FILL = """
 UPDATE claim_codes SET addressee = (
     SELECT legal_representative

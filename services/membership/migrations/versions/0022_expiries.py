@@ -1,4 +1,4 @@
-"""Add when people last heard that a mandate runs out."""
+"""Record when the last notification about a mandate's expiry was sent."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Acts that wait for a second officer."""
+"""Add the tables for requests pending a second officer's approval."""
 
 from alembic import op
 

@@ -1,4 +1,4 @@
-"""The officers."""
+"""Add the table of officers (the association's staff)."""
 
 from alembic import op
 

@@ -1,4 +1,4 @@
-"""Keep the identifiers that a unit had before a correction. The retained events have those of earlier corrections."""
+"""Store the identifiers that a unit had before a correction, backfilled from the retained events."""
 
 import sqlalchemy as sa
 from alembic import op

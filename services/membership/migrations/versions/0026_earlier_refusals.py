@@ -1,4 +1,4 @@
-"""Add the refusals of an application that were corrected or taken back."""
+"""Store an application's earlier refusals, which were later corrected or revoked."""
 
 import sqlalchemy as sa
 from alembic import op

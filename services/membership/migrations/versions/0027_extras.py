@@ -1,4 +1,4 @@
-"""Add what the office's own list says about a unit besides the register, and what an import is told about its list."""
+"""Add the table for members' extra fields, and the import options ``with_extras`` and ``for_all``."""
 
 import sqlalchemy as sa
 from alembic import op

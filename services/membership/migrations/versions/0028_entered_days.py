@@ -1,4 +1,4 @@
-"""The days off that the office has entered."""
+"""Add the table for the non-working days that the association has recorded."""
 
 from alembic import op
 

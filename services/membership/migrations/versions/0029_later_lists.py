@@ -1,4 +1,4 @@
-"""What later lists need: who entered particulars, which report was read, and whether the units join today."""
+"""Record whether a registrar entered a member's details, and add the import options ``seen`` and ``joins_today``."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Add the requests to delete personal data, the list of deletions, and the former units for which something is open."""
+"""Add the tables for personal data deletion requests, the deletion list, and former members with open matters."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Find the acts of a unit, and certify a membership that has ended."""
+"""Index the audit log by member, and add an end date to certificates for former members."""
 
 import sqlalchemy as sa
 from alembic import op

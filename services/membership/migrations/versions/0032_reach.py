@@ -1,4 +1,4 @@
-"""Why a unit cannot be reached, and when a registrar last reached it all the same."""
+"""Record why a unit is unreachable, and when a registrar last marked it as reachable."""
 
 import sqlalchemy as sa
 from alembic import op

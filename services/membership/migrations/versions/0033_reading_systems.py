@@ -1,4 +1,4 @@
-"""Add whether a system may read what its unit reads."""
+"""Add ``mandates.reads_all``, which gives a member's IT system read access to the member's data."""
 
 import sqlalchemy as sa
 from alembic import op

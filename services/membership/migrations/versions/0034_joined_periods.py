@@ -1,4 +1,4 @@
-"""Add whether a period was joined to the next one."""
+"""Add ``periods.is_joined``, which marks a membership period that was merged into the next one."""
 
 import sqlalchemy as sa
 from alembic import op
