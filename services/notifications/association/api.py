@@ -1,4 +1,4 @@
-"""``/v1/association``: the names, the seal and the office."""
+"""Routes under ``/v1/association`` for the association's names, seal (logo) and contact details."""
 
 from typing import Annotated, Literal, Self
 
@@ -23,7 +23,9 @@ from shared.kernel.errors import NotFound
 SECRETARY = role(Role.SECRETARY)
 FOR_EVER = "public, max-age=31536000, immutable"
 ANY_FILE = BodyRule(MOST_BYTES, media_types=(), spooled=True)
-"""It lets in far more than a seal can have, so that a photograph gets the answer that says what to do."""
+"""Body rule for seal uploads. It accepts files far above the seal's size limit, so that an oversized photo gets the
+specific error that explains how to fix it.
+"""
 
 EXAMPLE = {
     "name_zh": "示例市互联网行业协会",
@@ -39,7 +41,7 @@ router = APIRouter(
 
 
 class NameAssociation(Body):
-    """The names and the office. What is left out is removed."""
+    """The association's names and contact details. Omitted fields are cleared."""
 
     model_config = sent(EXAMPLE)
 
@@ -48,12 +50,14 @@ class NameAssociation(Body):
     office_address: Line | None = None
     telephone: Line | None = None
     icp_number: Annotated[
-        Line | None, Field(description="The registration number of the website in China.")
+        Line | None, Field(description="The website's ICP registration number in China.")
     ] = None
 
 
 class AssociationOut(View):
-    """The association in pages, letters, certificates and e-mails. What was not set is null."""
+    """The association's profile, as shown on pages, letters, certificates and e-mails. Fields that are not set are
+    null.
+    """
 
     model_config = shown(
         {
@@ -75,7 +79,6 @@ class AssociationOut(View):
 
     @classmethod
     def of(cls, association: Association, public_url: str) -> Self:
-        """Convert an association."""
         return cls.from_row(
             association,
             object="association",
@@ -84,18 +87,27 @@ class AssociationOut(View):
         )
 
 
-@router.get("", dependencies=[Depends(PUBLIC_ACCESS)], summary="The names, the seal and the office")
+@router.get("", dependencies=[Depends(PUBLIC_ACCESS)], summary="Get the association's profile")
 async def read_association(
     ctx: CurrentContext,
-    at: Annotated[Moment | None, Query(description="An instant. Default: the present.")] = None,
+    at: Annotated[
+        Moment | None, Query(description="Return the profile as of this time. Defaults to now.")
+    ] = None,
 ) -> AssociationOut:
-    """For the head of a notice or a certificate, send its `issued_at` as `at`."""
+    """Returns the association's names, contact details and the URL of its seal (logo).
+
+    To render the letterhead of a notice or certificate, pass its `issued_at` as `at`.
+    """
     return AssociationOut.of(await store.association_at(ctx.db, at), ctx.url)
 
 
-@router.put("", dependencies=[Depends(SECRETARY)], summary="Set the names and the office")
+@router.put(
+    "", dependencies=[Depends(SECRETARY)], summary="Set the association's names and contact details"
+)
 async def name_association(body: NameAssociation, ctx: CurrentContext) -> AssociationOut:
-    """The seal stays. What was issued before keeps its name."""
+    """Replaces the association's names and contact details. The seal (logo) is not changed, and documents that were
+    already issued keep the previous name.
+    """
     return AssociationOut.of(await usecases.change(ctx.tx, **body.model_dump()), ctx.url)
 
 
@@ -103,19 +115,27 @@ async def name_association(body: NameAssociation, ctx: CurrentContext) -> Associ
     "/seal",
     dependencies=[Depends(SECRETARY), Depends(ANY_FILE)],
     openapi_extra=FILE_BODY,
-    summary="Set the seal",
+    summary="Upload the association's seal (logo)",
 )
 @declares(SealRefused)
 async def set_seal(upload: CurrentUpload, ctx: CurrentContext) -> AssociationOut:
-    """The request body is a PNG or JPEG picture of at most 500 kB. What was issued before keeps its seal."""
+    """Sets the association's seal (logo). The request body is a PNG or JPEG image of at most 500 kB.
+
+    Documents that were already issued keep the previous seal.
+    """
     return AssociationOut.of(await usecases.set_seal(ctx.tx, upload.file.read()), ctx.url)
 
 
 @router.delete(
-    "/seal", dependencies=[Depends(SECRETARY)], status_code=204, summary="Remove the seal"
+    "/seal",
+    dependencies=[Depends(SECRETARY)],
+    status_code=204,
+    summary="Remove the association's seal (logo)",
 )
 async def remove_seal(ctx: CurrentContext) -> None:
-    """The picture stays at its address, because what was issued before shows it."""
+    """Removes the seal (logo) from the association's profile. The image remains available at its URL, because documents
+    that were already issued show it.
+    """
     await usecases.change(ctx.tx, seal_sha256=None)
 
 
@@ -124,14 +144,20 @@ async def remove_seal(ctx: CurrentContext) -> None:
     dependencies=[Depends(PUBLIC_ACCESS)],
     response_class=Response,
     responses={200: {"content": {"image/png": FILE, "image/jpeg": FILE}}},
-    summary="A present or former seal",
+    summary="Get a current or previous seal (logo) image",
 )
 @declares(NotFound)
 async def read_seal(
-    sha256: Annotated[str, Path(pattern="^[0-9a-f]{64}$", description="The end of `seal_url`.")],
+    sha256: Annotated[
+        str,
+        Path(
+            pattern="^[0-9a-f]{64}$",
+            description="The image's SHA-256 hash, which is the last segment of `seal_url`.",
+        ),
+    ],
     ctx: CurrentContext,
 ) -> Response:
-    """It never changes, so caches can keep it."""
+    """Returns a seal (logo) image by its hash. The response never changes, so it can be cached indefinitely."""
     seal = await store.get_seal(ctx.db, sha256)
     headers = {"Cache-Control": FOR_EVER, "ETag": f'"{sha256}"'}
     return Response(seal, media_type=media_type_of(seal), headers=headers)

@@ -1,4 +1,4 @@
-"""API errors about the seal."""
+"""API errors for the association's seal (logo)."""
 
 from typing import ClassVar
 
@@ -7,20 +7,20 @@ from shared.kernel.text import Text
 
 
 class SealRefused(Invalid):
-    """The seal must be a PNG or JPEG picture of at most 500 kB.
+    """The seal must be a PNG or JPEG image of at most 500 kB.
 
-    ``reason`` says what is wrong: ``format`` or ``size``.
+    ``reason`` is ``format`` or ``size``.
     """
 
     zh = "会徽须为不超过 500 kB 的 PNG 或 JPEG 图片。"
-    title = Text("该文件不能用作会徽", "This file cannot be the seal")
+    title = Text("该文件不能用作会徽", "This file cannot be used as the seal")
     reasons: ClassVar = {
         "format": Text(
             "该文件不是完整的 PNG 或 JPEG 图片。请用看图软件打开，另存为其中一种格式。",
-            "This is no complete PNG or JPEG picture. Open it, and save it in one of these formats.",
+            "This file is not a complete PNG or JPEG image. Open it in an image viewer and save it in one of these formats.",
         ),
         "size": Text(
             "图片超过 500 kB。请缩小后再上传，宽 400 像素即可。",
-            "The picture has more than 500 kB. Make it smaller: a width of 400 pixels is enough.",
+            "The image is larger than 500 kB. Resize it and upload it again. A width of 400 pixels is enough.",
         ),
     }

@@ -1,4 +1,4 @@
-"""The names, the seal and the office of the association, at present and at earlier times."""
+"""SQL queries for the association's profile (names, seal and contact details) and its history."""
 
 from dataclasses import asdict
 from datetime import datetime
@@ -10,7 +10,7 @@ from shared.kernel.errors import NotFound
 
 
 async def association_at(db: Reader, at: datetime | None = None) -> Association:
-    """The association as it was at an instant, or as it is."""
+    """Return the association's profile as of the time ``at``, or the current profile if ``at`` is None."""
     row = await db.row(
         """SELECT name_zh, name_en, office_address, telephone, icp_number, seal_sha256
         FROM association WHERE changed_at <= coalesce(CAST(:at AS timestamptz), 'infinity')
@@ -21,19 +21,25 @@ async def association_at(db: Reader, at: datetime | None = None) -> Association:
 
 
 async def lock_association(tx: Transaction) -> Association:
-    """The association as it is. Other changes wait until the commit, but readers do not."""
+    """Lock the association's profile for an update and return its current values.
+
+    Other writers wait until the transaction ends. Readers are not blocked.
+    """
     await tx.run("LOCK TABLE association IN SHARE ROW EXCLUSIVE MODE")
     await tx.read_clock()
     return await association_at(tx)
 
 
 async def add_change(tx: Transaction, changed: Association, seal: bytes | None) -> None:
-    """Store what applies from now on. ``seal``: the picture, if it is another one."""
+    """Insert a new version of the association's profile, effective immediately.
+
+    ``seal`` is the logo image. Pass it only if the image has changed.
+    """
     await tx.add(association, {**asdict(changed), "changed_at": tx.now, "seal": seal})
 
 
 async def get_seal(db: Reader, sha256: str) -> bytes:
-    """A present or former seal. Raises NotFound."""
+    """Return the current or a previous seal (logo) image with the given hash, or raise ``NotFound``."""
     seal: bytes | None = await db.value(
         "SELECT seal FROM association WHERE seal_sha256 = :sha256 AND seal IS NOT NULL LIMIT 1",
         sha256=sha256,

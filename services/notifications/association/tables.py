@@ -1,4 +1,4 @@
-"""The table of the association's names, seal and office."""
+"""The table that stores each version of the association's profile: names, seal (logo) and contact details."""
 
 from sqlalchemy import BigInteger, Column, Identity, LargeBinary, String, Table, Text
 

@@ -1,4 +1,4 @@
-"""Change the names, the office and the seal of the association."""
+"""Use cases that update the association's profile: names, contact details and seal (logo)."""
 
 from dataclasses import replace
 from hashlib import sha256
@@ -10,7 +10,10 @@ from shared.kernel.association import Association
 
 
 async def change(tx: Transaction, seal: bytes | None = None, **fields: str | None) -> Association:
-    """Replace some fields from now on. ``seal``: the picture that ``seal_sha256`` names."""
+    """Update the given fields of the association's profile and return the new profile.
+
+    ``seal`` is the logo image whose hash is passed as ``seal_sha256``.
+    """
     present = await store.lock_association(tx)
     changed = replace(present, **fields)
     if changed != present:
@@ -19,6 +22,6 @@ async def change(tx: Transaction, seal: bytes | None = None, **fields: str | Non
 
 
 async def set_seal(tx: Transaction, seal: bytes) -> Association:
-    """Use this picture from now on. Raises SealRefused."""
+    """Validate an image and make it the association's seal (logo). Raise ``SealRefused`` if it is invalid."""
     check_seal(seal)
     return await change(tx, seal, seal_sha256=sha256(seal).hexdigest())

@@ -1,4 +1,4 @@
-"""``/v1/circulars``: writing, issuing and reading circulars, their files, and blocking what was sent by mistake."""
+"""Routes under ``/v1/circulars`` to draft, issue, read and block circulars and their attached files."""
 
 from dataclasses import replace
 from typing import Annotated, Any, Literal
@@ -58,10 +58,10 @@ from shared.kernel.rulebook import SectorUnknown
 
 
 class CircularsContext(NotificationsContext):
-    """Shows circulars."""
+    """Request context with helpers that build circular responses."""
 
     async def circular(self, circular: Circular, *, created: bool = False) -> CircularOut:
-        """A circular with the fields that the caller may see."""
+        """Build the response for a circular, with the fields that the caller may see, and set its ``ETag``."""
         can_remind = CircularAction.REMINDER in circular.open_to(self.actor.roles)
         reminded = can_remind and await was_reminded_today(self.db, circular.id)
         shown = CircularOut.of(circular, self.actor, self.url, reminded_today=reminded)
@@ -69,7 +69,7 @@ class CircularsContext(NotificationsContext):
         return self.created(shown) if created else shown
 
     def listed_circular(self, row: Row[Any]) -> ListedCircularOut:
-        """A circular in a list."""
+        """Convert a database row to an item in the list of circulars. Only the secretary gets the recipient counts."""
         return ListedCircularOut.of(
             from_row(Circular, row),
             self.actor,
@@ -111,14 +111,14 @@ CircularId = Annotated[str, id_path("cir")]
 )
 @declares(SectorUnknown, etag=True, location=True)
 async def draft_circular(body: DraftCircular, ctx: CurrentCircularsContext) -> CircularOut:
-    """Only the secretary sees a draft. Members see a circular when it is issued (Art. 19)."""
+    """Creates a draft circular. Only the secretary can see drafts. Members see a circular once it is issued
+    (Art. 19).
+    """
     draft = await circulars.draft_circular(ctx.tx, body.content(), body.slip)
     return await ctx.circular(draft, created=True)
 
 
-@router.get(
-    "", dependencies=[Depends(READERS)], summary="Circulars, the latest first", tags=[ARCHIVE]
-)
+@router.get("", dependencies=[Depends(READERS)], summary="List circulars", tags=[ARCHIVE])
 async def list_circulars(
     ctx: CurrentCircularsContext,
     pager: CurrentPager,
@@ -126,20 +126,27 @@ async def list_circulars(
         CircularStatus | None, Query(description="Only circulars with this status.")
     ] = None,
     category: CircularCategory | None = None,
-    to_named: Annotated[bool, Query(description="Only circulars to named members.")] = False,
+    to_named: Annotated[
+        bool, Query(description="Only circulars addressed to individually named members.")
+    ] = False,
     q: Annotated[
-        Line | None, Query(description="Words in the title, or the number in any spelling.")
+        Line | None,
+        Query(
+            description="Search for words in the title, or for the circular's number in any common format."
+        ),
     ] = None,
     unit: Annotated[
         MemberId | None,
         Query(
-            description="Only what went to this unit, or to all members or its sector before it joined. A unit can name only itself."
+            description="Only circulars that were sent to this unit, or to all members or its sector before it joined. A unit can pass only its own id."
         ),
     ] = None,
 ) -> Page[ListedCircularOut]:
-    """The secretary sees all circulars. A unit sees issued circulars, including those from before its accession.
+    """Lists circulars, newest first. The secretary sees all circulars. A member sees issued circulars, including those
+    from before it joined.
 
-    Circulars to named members are visible only to those members. A unit that has left sees those that it got, as long as it can read its inbox.
+    Circulars to named members are visible only to those members. A former member sees the circulars that it received,
+    for as long as it can access its inbox.
     """
     if unit and ctx.actor.member_id not in (None, unit):
         raise NotFound
@@ -157,13 +164,14 @@ async def list_circulars(
 @router.get(
     "/{circular_id}",
     dependencies=[Depends(READERS_AND_APPROVERS)],
-    summary="One circular",
+    summary="Get a circular",
     tags=[ARCHIVE],
 )
 async def read_circular(circular_id: CircularId, ctx: CurrentCircularsContext) -> CircularOut:
-    """The content of an issued circular never changes, unless it is `blocked`. `corrected_by` is the id of the circular that corrects it.
+    """Returns a circular. The content of an issued circular never changes unless it is blocked (erased; see `blocked`).
+    If the circular was corrected, `corrected_by` is the id of the correction.
 
-    Registrars and the authority can read it only while a request to block it waits for approval.
+    Registrars and the supervising authority can read a circular only while a request to block it is pending approval.
     """
     return await ctx.circular(await blocking.read_circular(ctx.db, circular_id, ctx.actor))
 
@@ -171,7 +179,7 @@ async def read_circular(circular_id: CircularId, ctx: CurrentCircularsContext) -
 @router.put(
     "/{circular_id}/draft",
     dependencies=[Depends(WRITERS)],
-    summary="Replace the content of a draft",
+    summary="Update a draft circular",
     tags=[WRITING],
 )
 @declares(AudienceKindFixed, NotAllowedNow, SectorUnknown, etag=True)
@@ -181,7 +189,9 @@ async def edit_circular(
     expected: RequiredIfMatch,
     ctx: CurrentCircularsContext,
 ) -> CircularOut:
-    """Only a draft can be edited. A correction must have the same kind of audience as the corrected circular."""
+    """Replaces the content of a draft circular. Only drafts can be edited. A correction must keep the same kind of
+    audience as the circular that it corrects.
+    """
     return await ctx.circular(
         await circulars.edit_circular(ctx.tx, circular_id, body.content(), expected, body.slip)
     )
@@ -195,28 +205,32 @@ async def edit_circular(
 )
 @declares(NotAllowedNow)
 async def preview_circular(circular_id: CircularId, ctx: CurrentCircularsContext) -> PreviewOut:
-    """The notice as it would read if the circular were issued now, without its number, and how many members would get it."""
+    """Returns the notice that members would receive if the circular were issued now, without its number, and how many
+    members would receive it.
+    """
     return PreviewOut.of(await circulars.preview_circular(ctx.db, circular_id))
 
 
 @router.post(
     "/{circular_id}/discarding",
     dependencies=[Depends(WRITERS)],
-    summary="Discard a draft",
+    summary="Discard a draft circular",
     tags=[WRITING],
 )
 @declares(NotAllowedNow, etag=True)
 async def discard_circular(
     circular_id: CircularId, expected: RequiredIfMatch, ctx: CurrentCircularsContext
 ) -> CircularOut:
-    """A discarded draft is kept. If it was a correction, another correction can be drafted."""
+    """Marks a draft circular as discarded, without deleting it. If the draft was a correction, a new correction can
+    then be drafted.
+    """
     return await ctx.circular(await circulars.discard_circular(ctx.tx, circular_id, expected))
 
 
 @router.post(
     "/{circular_id}/scheduling",
     dependencies=[Depends(WRITERS)],
-    summary="Schedule the issue of a circular",
+    summary="Schedule a circular to be issued later",
     tags=[SENDING],
 )
 @declares(AcknowledgeByTooEarly, IssueTimeNotAhead, NotAllowedNow, etag=True)
@@ -226,10 +240,10 @@ async def schedule_circular(
     expected: RequiredIfMatch,
     ctx: CurrentCircularsContext,
 ) -> CircularOut:
-    """The circular goes to those who are members at that time. A scheduled circular can be rescheduled.
+    """Schedules or reschedules a circular. It is sent to the units that are members at the scheduled time.
 
-    Named units that have left by then get nothing, and the secretary gets a notice with their names. If none is left, the
-    circular becomes a draft again. `scheduling_refused` then has the error code.
+    Named units that have left by then are skipped, and the secretary receives a notice that lists them. If no addressee
+    remains, the circular becomes a draft again, and `scheduling_refused` holds the error code.
     """
     scheduled = await circulars.schedule_circular(
         ctx.tx, circular_id, body.issue_at, ctx.actor, expected
@@ -240,14 +254,14 @@ async def schedule_circular(
 @router.post(
     "/{circular_id}/unscheduling",
     dependencies=[Depends(WRITERS)],
-    summary="Cancel the scheduled issue",
+    summary="Unschedule a circular",
     tags=[SENDING],
 )
 @declares(NotAllowedNow, etag=True)
 async def unschedule_circular(
     circular_id: CircularId, expected: RequiredIfMatch, ctx: CurrentCircularsContext
 ) -> CircularOut:
-    """The circular becomes a draft again."""
+    """Cancels the scheduled issue of a circular and turns it back into a draft."""
     return await ctx.circular(await circulars.unschedule_circular(ctx.tx, circular_id, expected))
 
 
@@ -261,9 +275,10 @@ async def unschedule_circular(
 async def issue_circular(
     circular_id: CircularId, expected: RequiredIfMatch, ctx: CurrentCircularsContext
 ) -> CircularOut:
-    """The circular gets the next number and goes to those who are members now according to the register.
+    """Issues the circular to the units in its audience that are currently on the member register. A circular to all
+    members gets the next serial number.
 
-    It can then no longer be edited or recalled, only corrected (Art. 19).
+    An issued circular cannot be edited or recalled, only corrected (Art. 19).
     """
     return await ctx.circular(
         await circulars.issue_circular(ctx.tx, circular_id, ctx.actor, expected)
@@ -274,7 +289,7 @@ async def issue_circular(
     "/{circular_id}/correction",
     dependencies=[Depends(WRITERS)],
     status_code=201,
-    summary="Draft a correction",
+    summary="Draft a correction of an issued circular",
     tags=[SENDING],
 )
 @declares(AlreadyCorrected, CorrectionOpen, NotAllowedNow, etag=True, location=True)
@@ -284,12 +299,13 @@ async def correct_circular(
     ctx: CurrentCircularsContext,
     body: CorrectCircular | None = None,
 ) -> CircularOut:
-    """Creates a new draft with the same content, to be edited and issued. Its title will include the corrected number, or the day of the circular if it has none.
+    """Creates a draft correction with the same content as the issued circular, ready to be edited and issued. The
+    correction's title will include the original's number, or its issue date if it has no number.
 
-    There can be only one correction of a circular. To correct it again, correct the correction.
+    A circular can have only one correction. To make another change, correct the correction.
 
-    At its issue, all who got the circular hear of it, also if they have changed their sector or left. Nobody must acknowledge
-    the corrected circular any more.
+    When the correction is issued, all recipients of the original are notified, even if they have since changed sector
+    or left. The original then no longer has to be acknowledged.
     """
     correction = await circulars.correct_circular(
         ctx.tx, circular_id, expected, body.mistake if body else None
@@ -300,14 +316,18 @@ async def correct_circular(
 @router.post(
     "/{circular_id}/reminder",
     dependencies=[Depends(WRITERS)],
-    summary="Remind those who have not acknowledged",
+    summary="Remind members to acknowledge a circular",
     tags=[SENDING],
 )
 @declares(NotAllowedNow, RemindedToday, etag=True)
 async def remind_of_circular(
     circular_id: CircularId, expected: RequiredIfMatch, ctx: CurrentCircularsContext
 ) -> CircularOut:
-    """Possible once a day. Members also get a reminder three days before the last day, and one on the day after it."""
+    """Sends a reminder to the members that have not acknowledged the circular. At most one reminder can be sent per
+    day.
+
+    Members are also reminded automatically three days before the deadline and on the day after it.
+    """
     return await ctx.circular(await circulars.remind_of_circular(ctx.tx, circular_id, expected))
 
 
@@ -321,7 +341,7 @@ DocumentId = Annotated[str, id_path("doc")]
 
 
 class CircularDocumentOut(View):
-    """A file of a circular."""
+    """A file attached to a circular."""
 
     model_config = shown(
         {
@@ -341,7 +361,7 @@ class CircularDocumentOut(View):
 
 
 class CircularDocumentsOut(View):
-    """All files of a circular, oldest first."""
+    """All files attached to a circular, oldest first."""
 
     items: list[CircularDocumentOut]
 
@@ -351,27 +371,31 @@ class CircularDocumentsOut(View):
     dependencies=[Depends(WRITERS), Depends(BodyRule(MOST_BYTES, media_types=(), spooled=True))],
     status_code=201,
     openapi_extra=FILE_BODY,
-    summary="Add a document to a circular",
+    summary="Attach a file to a draft circular",
 )
 @declares(NotAllowedNow, TooManyDocuments)
 async def add_circular_document(
     circular_id: CircularId,
     upload: CurrentUpload,
     ctx: CurrentCircularsContext,
-    title: Annotated[Line, Query(description="What the document is, with its file extension.")],
+    title: Annotated[Line, Query(description="The file's display name, including its extension.")],
 ) -> CircularDocumentOut:
-    """Possible for a draft. The file is the request body, at most 20 MiB. The notice names the documents, and links to them."""
+    """Attaches a file to a draft circular. The request body is the file, at most 20 MiB. The notice to members lists
+    the attached files and links to them.
+    """
     row = await circulars.add_document(ctx.tx, circular_id, title, upload)
     return CircularDocumentOut.from_row(row, object="circular_document")
 
 
 @documents_router.get(
-    "", dependencies=[Depends(READERS_AND_APPROVERS)], summary="A circular's documents"
+    "",
+    dependencies=[Depends(READERS_AND_APPROVERS)],
+    summary="List the files attached to a circular",
 )
 async def list_circular_documents(
     circular_id: CircularId, ctx: CurrentCircularsContext
 ) -> CircularDocumentsOut:
-    """For everyone who can read the circular."""
+    """Lists the files attached to a circular. Available to anyone who can read the circular."""
     await blocking.read_circular(ctx.db, circular_id, ctx.actor)
     return CircularDocumentsOut(
         items=[
@@ -384,7 +408,7 @@ async def list_circular_documents(
 @documents_router.get(
     "/{id}",
     dependencies=[Depends(READERS_AND_APPROVERS)],
-    summary="Download a document of a circular",
+    summary="Download a file attached to a circular",
     response_class=Response,
     responses=FILE_RESPONSE,
 )
@@ -392,7 +416,7 @@ async def list_circular_documents(
 async def download_circular_document(
     circular_id: CircularId, id: DocumentId, ctx: CurrentCircularsContext, request: Request
 ) -> Response:
-    """For everyone who can read the circular."""
+    """Returns the content of an attached file. Available to anyone who can read the circular."""
     circular = await blocking.read_circular(ctx.db, circular_id, ctx.actor)
     check_not_blocked(circular.blocked, id)
     row = await CIRCULAR_FILES.get(ctx.db, id, circular_id=circular_id)
@@ -403,13 +427,13 @@ async def download_circular_document(
     "/{id}",
     dependencies=[Depends(WRITERS)],
     status_code=204,
-    summary="Delete a document of a draft",
+    summary="Delete a file from a draft circular",
 )
 @declares(NotAllowedNow)
 async def delete_circular_document(
     circular_id: CircularId, id: DocumentId, ctx: CurrentCircularsContext
 ) -> None:
-    """A file of an issued circular can only be blocked."""
+    """Deletes a file attached to a draft circular. Files of an issued circular cannot be deleted, only blocked."""
     await circulars.delete_document(ctx.tx, circular_id, id)
 
 
@@ -422,39 +446,44 @@ blocking_router = APIRouter(
 
 
 class BlockContent(Body):
-    """Why it is blocked."""
+    """The reasons for blocking (permanently erasing) a circular's text or file."""
 
     model_config = sent({"reasons": "误附了含有个人信息的名单。"})
 
     reasons: Annotated[
-        Prose, Field(description="All addressees read this. Do not quote the content.")
+        Prose, Field(description="Shown to all addressees. Do not quote the blocked content.")
     ]
 
 
 @blocking_router.post(
-    "/blocking", summary="Block the text of a circular", responses=PENDING_APPROVAL
+    "/blocking", summary="Block (erase) the text of an issued circular", responses=PENDING_APPROVAL
 )
 @declares(ContentBlocked, RosterNotReady, etag=True, approval=True)
 async def block_circular(
     circular_id: CircularId, body: BlockContent, ctx: CurrentCircularsContext
 ) -> CircularOut:
-    """When a secretary or registrar agrees, the text is erased for good, also in corrections that have the same one.
+    """Permanently erases the text of a circular that was sent by mistake, once a second secretary or a registrar
+    approves the request. Corrections with the same text are erased too.
 
-    Title, hash and reasons stay, and so do the files. The addressees are told, and need not acknowledge it. What was delivered
-    cannot be called back.
+    The title, hash, reasons and attached files remain. The addressees are notified and no longer have to acknowledge
+    the circular. Copies that were already delivered cannot be recalled.
     """
     return await ctx.circular(await blocking.block_text(ctx.tx, circular_id, body.reasons))
 
 
 @blocking_router.post(
-    "/documents/{id}/blocking", summary="Block a document of a circular", responses=PENDING_APPROVAL
+    "/documents/{id}/blocking",
+    summary="Block (erase) a file of an issued circular",
+    responses=PENDING_APPROVAL,
 )
 @declares(ContentBlocked, RosterNotReady, etag=True, approval=True)
 async def block_circular_document(
     circular_id: CircularId, id: DocumentId, body: BlockContent, ctx: CurrentCircularsContext
 ) -> CircularOut:
-    """When a secretary or registrar agrees, the file is erased for good, also in corrections that have a copy.
+    """Permanently erases an attached file that was sent by mistake, once a second secretary or a registrar approves the
+    request. Copies attached to corrections are erased too.
 
-    Its title and hash move to `blocked` of the circular. The addressees are told. What was downloaded cannot be called back.
+    The file's title and hash move to the circular's `blocked` list, and the addressees are notified. Copies that were
+    already downloaded cannot be recalled.
     """
     return await ctx.circular(await blocking.block_document(ctx.tx, circular_id, id, body.reasons))

@@ -1,4 +1,4 @@
-"""``/v1/inbox`` and ``/v1/notices``: reading, acknowledging and replying to notices, and proof of delivery."""
+"""Routes under ``/v1/inbox`` and ``/v1/notices`` to read, acknowledge and reply to notices and prove delivery."""
 
 from collections.abc import Sequence
 from itertools import islice
@@ -76,7 +76,10 @@ _kept: dict[str, HeadingOut] = {}
 
 
 async def with_headings(db: Reader, rows: Sequence[Row[Any]], public_url: str) -> list[HeadingOut]:
-    """The notices in rows of ``inbox_ids``."""
+    """Convert rows of the ``inbox_ids`` query to inbox list items (notices without their bodies).
+
+    The part of each item that is the same for all readers is cached in memory, and loaded only if it is missing.
+    """
     known = {row.id: _kept[row.id] for row in rows if row.id in _kept}
     missing = [row.id for row in rows if row.id not in known]
     if missing:
@@ -105,7 +108,7 @@ router = APIRouter(prefix="/v1/inbox", tags=["Read the inbox"], route_class=Serv
 NoticeId = Annotated[str, id_path("ntc")]
 
 
-@router.get("", dependencies=[Depends(READERS)], summary="Your notices, latest first")
+@router.get("", dependencies=[Depends(READERS)], summary="List the notices in your inbox")
 async def list_inbox(
     ctx: CurrentContext,
     pager: CurrentPager,
@@ -115,15 +118,26 @@ async def list_inbox(
     ] = False,
     category: NoticeCategory | None = None,
     q: Annotated[
-        Line | None, Query(description="Words in the title, or the number in any spelling.")
+        Line | None,
+        Query(
+            description="Search for words in the title, or for the notice's number in any common format."
+        ),
     ] = None,
 ) -> Page[HeadingOut]:
-    """An officer gets the notices to its roles, a unit those from the time when it was a member. A unit that has left can read them for a limited time.
+    """Lists your notices, newest first. An officer sees the notices addressed to their roles. A unit sees the notices
+    issued while it was a member, and can still read them for a limited time after leaving.
 
-    A person gets what the mandate covers: `vote` proposals and ballots, `cases` the unit's disputes, reports, cases and inspections, `circulars` all that is
-    announced to members, including proposals and ballots, petitions and endpoints, and only `all` the unit's record. A system gets all notices, because its webhooks lead to them.
+    A representative sees the notices that the scopes of their mandate cover:
 
-    Muted categories are left out, unless you ask for one by `category`.
+    - `vote`: proposals and ballots.
+    - `cases`: the unit's disputes, reports, violation cases and inspections.
+    - `circulars`: everything announced to members, including proposals and ballots, and notices about petitions and
+      endpoints.
+    - `all`: all of the above, and notices about the unit's own record.
+
+    A member's system sees all notices, because its webhooks link to them.
+
+    Muted categories are omitted unless you request one with `category`.
     """
     wanted = {
         "unread": unread,
@@ -145,16 +159,20 @@ async def list_inbox(
     return Page(items=items, next_cursor=page.next_cursor)
 
 
-@router.get("/counts", dependencies=[Depends(READERS)], summary="What waits for you")
+@router.get(
+    "/counts", dependencies=[Depends(READERS)], summary="Count unread and unacknowledged notices"
+)
 async def count_inbox(ctx: CurrentContext) -> InboxCountsOut:
-    """The numbers of unread notices, and of those that still need an acknowledgement."""
+    """Returns how many notices in your inbox are unread, and how many still require an acknowledgement."""
     row = await store.count_inbox(ctx.db, ctx.actor)
     return InboxCountsOut.from_row(row, object="inbox_counts")
 
 
 @router.post("/read", dependencies=[Depends(READERS)], summary="Mark all notices as read")
 async def mark_all_read(ctx: CurrentContext) -> InboxCountsOut:
-    """This applies to the whole unit, or to you alone if you are an officer. What must be acknowledged still must."""
+    """Marks all notices in your inbox as read: for the whole unit, or only for you if you are an officer. This does not
+    acknowledge any notices.
+    """
     await ctx.tx.run(
         store.all_read(reach.whose(ctx.actor)),
         **{**reach.reader(ctx.actor), "subject": ctx.own_subject},
@@ -162,35 +180,47 @@ async def mark_all_read(ctx: CurrentContext) -> InboxCountsOut:
     return await count_inbox(ctx)
 
 
-@router.get("/muted", dependencies=[Depends(ADDRESSEES)], summary="What your unit has muted")
+@router.get(
+    "/muted", dependencies=[Depends(ADDRESSEES)], summary="Get your unit's muted notice categories"
+)
 async def read_muted(ctx: CurrentContext) -> MutedOut:
-    """The categories that it does not want in its inbox or by e-mail."""
+    """Returns the notice categories that your unit has muted, for its inbox and for e-mail."""
     return MutedOut.of(await muting.muted_by(ctx.db, ctx.own_member))
 
 
-@router.put("/muted", dependencies=[Depends(MEMBERS)], summary="Mute optional categories")
+@router.put(
+    "/muted", dependencies=[Depends(MEMBERS)], summary="Set your unit's muted notice categories"
+)
 async def mute_categories(body: Mute, ctx: CurrentContext) -> MutedOut:
-    """This replaces what was muted before. All other categories are mandatory (Art. 19).
+    """Replaces your unit's muted categories. Only optional categories can be muted. All others are mandatory (Art. 19).
 
-    It applies to all representatives, and also replaces what they have ended by the links in their e-mails.
-    A muted notice stays in the archive. Webhook endpoints have their own filters.
+    The setting applies to all of the unit's representatives, and also resets what they have unsubscribed from through
+    links in e-mails. Muted notices remain in the archive. Webhook endpoints have their own filters.
     """
     await muting.replace_muted(ctx.tx, ctx.own_member, body.by_channel())
     return await read_muted(ctx)
 
 
-@router.get("/email", dependencies=[Depends(BY_ROLE)], summary="Where you get e-mail as an officer")
+@router.get(
+    "/email", dependencies=[Depends(BY_ROLE)], summary="Get your officer notification address"
+)
 async def read_officer_email(ctx: CurrentContext) -> OfficerEmailOut:
-    """Null if you get none."""
+    """Returns the address at which you, as an officer, are notified of unread notices by e-mail. The address is null if
+    you receive no such e-mail.
+    """
     return OfficerEmailOut.of(await officer_emails.address_of(ctx.db, ctx.actor))
 
 
-@router.put("/email", dependencies=[Depends(BY_ROLE)], summary="Get e-mail as an officer")
+@router.put(
+    "/email", dependencies=[Depends(BY_ROLE)], summary="Set your officer notification address"
+)
 async def set_officer_email(body: WriteTo, ctx: CurrentContext) -> OfficerEmailOut:
-    """On the morning of a working day, you are told that your roles have unread notices. The e-mail names nothing.
+    """Subscribes you, as an officer, to an e-mail on working-day mornings when your roles have unread notices. The
+    e-mail contains no details. A new address replaces the previous one.
 
-    Officers who sign in here by e-mail get it at that address without this call, and it follows their roles. With another provider,
-    it is for the roles that you have at this moment. A new address replaces the former one.
+    Officers who use the built-in e-mail sign-in receive it at their sign-in address without this call, and it follows
+    changes to their roles. With an external identity provider, it covers the roles that you have when you make this
+    call.
     """
     await write_to(ctx.tx, ctx.actor, body.email)
     return await read_officer_email(ctx)
@@ -200,10 +230,10 @@ async def set_officer_email(body: WriteTo, ctx: CurrentContext) -> OfficerEmailO
     "/email",
     dependencies=[Depends(BY_ROLE)],
     status_code=204,
-    summary="Get no e-mail as an officer",
+    summary="Turn off your officer notification e-mails",
 )
 async def end_officer_email(ctx: CurrentContext) -> None:
-    """Notices still arrive in the inbox."""
+    """Unsubscribes you, as an officer, from the e-mail about unread notices. Notices still arrive in your inbox."""
     await officer_emails.end_address(ctx.tx, ctx.own_subject)
 
 
@@ -211,35 +241,40 @@ async def end_officer_email(ctx: CurrentContext) -> None:
     "/unsubscriptions/{token}",
     dependencies=[Depends(PUBLIC_ACCESS), Depends(BodyRule(1024, media_types=()))],
     status_code=204,
-    summary="Unsubscribe by the link in an e-mail",
+    summary="Unsubscribe with the link in an e-mail",
 )
 @declares(NotFound)
 async def unsubscribe(
     token: Annotated[str, Path(pattern="^[A-Za-z0-9_=-]{40,200}$")], ctx: CurrentContext
 ) -> None:
-    """Mail programs send this request (RFC 8058). It mutes one category by e-mail, or ends the e-mail to an officer.
+    """Handles a one-click unsubscribe request from an e-mail client (RFC 8058). Depending on the token, it mutes e-mail
+    for one notice category or turns off an officer's notification e-mails.
 
     Notices still arrive in the inbox.
     """
     await unsubscription.unsubscribe(ctx.tx, ctx.keyring, token)
 
 
-@router.get("/{notice_id}", dependencies=[Depends(READERS)], summary="One notice")
+@router.get("/{notice_id}", dependencies=[Depends(READERS)], summary="Get a notice from your inbox")
 async def read_notice(notice_id: NoticeId, ctx: CurrentContext) -> NoticeOut:
-    """This does not mark the notice as read, because the caller may be a system."""
+    """Returns a notice with its body. This does not mark the notice as read, because the caller may be an automated
+    system.
+    """
     return NoticeOut.of(await reach.get_notice(ctx.db, notice_id, ctx.actor), ctx.url)
 
 
 @router.get(
     "/{notice_id}/original",
     dependencies=[Depends(READERS)],
-    summary="What a notice said, for the public log",
+    summary="Get a notice's original for log verification",
     response_class=Response,
     responses={200: {"content": {"application/json": {"schema": {"type": "object"}}}}},
 )
 @declares(ContentBlocked)
 async def read_original(notice_id: NoticeId, ctx: CurrentContext) -> Response:
-    """The SHA-256 of this file is in the log. Its name there is the SHA-256 of `notice/` and the id of the notice."""
+    """Returns the notice as the exact JSON document whose SHA-256 hash is recorded in the public log. The name of the
+    log entry is the SHA-256 hash of `notice/` followed by the notice's id.
+    """
     check_not_blocked((await reach.get_notice(ctx.db, notice_id, ctx.actor)).blocked or ())
     notice = await notices.read_notice(ctx.db, notice_id)
     return Response(original_of(notice), media_type="application/json")
@@ -247,7 +282,9 @@ async def read_original(notice_id: NoticeId, ctx: CurrentContext) -> Response:
 
 @router.post("/{notice_id}/read", dependencies=[Depends(READERS)], summary="Mark a notice as read")
 async def mark_notice_read(notice_id: NoticeId, ctx: CurrentContext) -> NoticeOut:
-    """This applies to the whole unit, or to you alone if you are an officer. Only the first request has an effect."""
+    """Marks a notice as read: for the whole unit, or only for you if you are an officer. Repeating the request has no
+    effect.
+    """
     return await _marked(ctx, notice_id, acknowledged=False)
 
 
@@ -256,9 +293,9 @@ async def mark_notice_read(notice_id: NoticeId, ctx: CurrentContext) -> NoticeOu
 )
 @declares(NoAcknowledgementAsked)
 async def acknowledge_notice(notice_id: NoticeId, ctx: CurrentContext) -> NoticeOut:
-    """This applies to the whole unit and also marks the notice as read. Only the first request has an effect.
+    """Acknowledges a notice for the whole unit and marks it as read. Repeating the request has no effect.
 
-    A late acknowledgement is possible, but not after the unit has left.
+    A notice can be acknowledged after its deadline, but not after the unit has left.
     """
     return await _marked(ctx, notice_id, acknowledged=True)
 
@@ -276,13 +313,15 @@ FileName = Annotated[Line, Query(description="The name of the file, with its ext
 @replies_router.put(
     "/inbox/{notice_id}/reply",
     dependencies=[Depends(MEMBERS), Depends(LARGE_JSON)],
-    summary="Fill in a reply slip",
+    summary="Submit your answers to a notice's reply slip",
 )
 @declares(NoAcknowledgementAsked, NoReplyAsked, ReplyFixed, ReplyIncorrect, ReplyToCorrected)
 async def reply_to_notice(notice_id: NoticeId, body: SendReply, ctx: CurrentContext) -> NoticeOut:
-    """For the whole unit. This also acknowledges the notice. Of its `questions`, only the first must be answered.
+    """Saves your unit's answers to the notice's `questions` and acknowledges the notice. Only the first question is
+    mandatory.
 
-    The reply can be replaced until the last day, and a first one can be late. Only the unit and the secretary read it.
+    The reply can be replaced until the deadline, and a first reply is accepted even after it. Only the unit and the
+    secretary can read the reply.
     """
     await replies.reply(ctx.tx, notice_id, await body.validated(), ctx.actor)
     return NoticeOut.of(await reach.get_notice(ctx.tx, notice_id, ctx.actor), ctx.url)
@@ -293,13 +332,15 @@ async def reply_to_notice(notice_id: NoticeId, body: SendReply, ctx: CurrentCont
     dependencies=[Depends(MEMBERS), Depends(A_FILE)],
     status_code=201,
     openapi_extra=FILE_BODY,
-    summary="Upload a file for a reply",
+    summary="Upload a file for your reply to a notice",
 )
 @declares(NoReplyAsked, ReplyFixed, ReplyToCorrected, TooManyReplyFiles)
 async def add_reply_file(
     notice_id: NoticeId, upload: CurrentUpload, ctx: CurrentContext, title: FileName
 ) -> ReplyFileOut:
-    """The file is the request body, at most 20 MiB. Send its id as an answer. A reply deletes the files that it does not name."""
+    """Uploads a file for a reply slip. The request body is the file, at most 20 MiB. Submit the returned id as the
+    answer to a file question. Submitting a reply deletes the uploaded files that it does not reference.
+    """
     row = await replies.add_file(ctx.tx, notice_id, title, upload, ctx.actor)
     return ReplyFileOut.from_row(row)
 
@@ -307,12 +348,14 @@ async def add_reply_file(
 @replies_router.get(
     "/inbox/reply-files/{id}",
     dependencies=[Depends(UNIT_OR_SECRETARY)],
-    summary="Download a file of a reply",
+    summary="Download a file attached to a reply",
     response_class=Response,
     responses=FILE_RESPONSE,
 )
 async def download_reply_file(id: DocumentId, ctx: CurrentContext, request: Request) -> Response:
-    """For the unit whose reply it is, and the secretary."""
+    """Returns a file uploaded for a reply slip. Available to the secretary and to the unit that the reply belongs
+    to.
+    """
     owner = {} if ctx.is_secretary else {"member_id": ctx.own_member}
     row = await REPLY_FILES.get(ctx.db, id, **owner)
     return download(request.app.state.database, REPLY_FILES.chunks, id, row.size, row.title)
@@ -321,11 +364,13 @@ async def download_reply_file(id: DocumentId, ctx: CurrentContext, request: Requ
 @replies_router.get(
     "/notices/{notice_id}/replies",
     dependencies=[Depends(SECRETARY)],
-    summary="The replies to a circular",
+    summary="List the replies to a circular",
 )
 @declares(RosterNotReady)
 async def list_replies(notice_id: NoticeId, ctx: CurrentContext, pager: CurrentPager) -> RepliesOut:
-    """All addressees, also those that have not replied or have left. `GET /v1/notices?about_id=` finds the notice of a circular."""
+    """Lists all addressees of a circular's notice with their replies, including addressees that have not replied or
+    have left. To find a circular's notice, use `GET /v1/notices?about_id=`.
+    """
     notice = await addressees.get_issued_notice(ctx.db, notice_id, [CIRCULAR_ISSUED])
     page = await pager.page(
         ctx.db, addressees.with_replies(notice.audience), UnitReplyOut.from_row, id=notice_id
@@ -343,13 +388,15 @@ async def list_replies(notice_id: NoticeId, ctx: CurrentContext, pager: CurrentP
     "/notices/{notice_id}/replies/{member_id}",
     dependencies=[Depends(SECRETARY), Depends(LARGE_JSON)],
     status_code=204,
-    summary="Enter the reply of a unit",
+    summary="Record a reply on behalf of a unit",
 )
 @declares(NoAcknowledgementAsked, NoReplyAsked, ReplyFixed, ReplyIncorrect, ReplyToCorrected)
 async def enter_reply(
     notice_id: NoticeId, member_id: MemberId, body: SendReply, ctx: CurrentContext
 ) -> None:
-    """For a unit that replied by telephone or letter, also after the last day. It replaces an earlier reply, and the unit sees it."""
+    """Records a reply that a unit gave by telephone or letter, even after the deadline. It replaces any earlier reply
+    and is visible to the unit.
+    """
     await replies.reply(ctx.tx, notice_id, await body.validated(), ctx.actor, member_id)
 
 
@@ -358,7 +405,7 @@ async def enter_reply(
     dependencies=[Depends(SECRETARY), Depends(A_FILE)],
     status_code=201,
     openapi_extra=FILE_BODY,
-    summary="Upload a file for the reply of a unit",
+    summary="Upload a reply file on behalf of a unit",
 )
 @declares(NoReplyAsked, ReplyFixed, ReplyToCorrected, TooManyReplyFiles)
 async def enter_reply_file(
@@ -368,7 +415,9 @@ async def enter_reply_file(
     ctx: CurrentContext,
     title: FileName,
 ) -> ReplyFileOut:
-    """For a stamped slip that came on paper. The file is the request body, at most 20 MiB. Enter its id as an answer."""
+    """Uploads a file for a unit's reply, such as a scan of a stamped paper reply slip. The request body is the file, at
+    most 20 MiB. Submit the returned id as the answer to a file question.
+    """
     row = await replies.add_file(ctx.tx, notice_id, title, upload, ctx.actor, member_id)
     return ReplyFileOut.from_row(row)
 
@@ -381,19 +430,27 @@ notices_router = APIRouter(
 )
 
 
-@notices_router.get("", summary="Issued notices, latest first")
+@notices_router.get("", summary="List issued notices")
 async def list_notices(
     ctx: CurrentContext,
     pager: CurrentPager,
     about_id: Annotated[
-        Line | None, Query(description="The id of the circular, proposal, … concerned.")
+        Line | None,
+        Query(
+            description="The id of the object that the notice is about, such as a circular or proposal."
+        ),
     ] = None,
     kind: Annotated[Line | None, Query(description="The event type.")] = None,
     q: Annotated[
-        Line | None, Query(description="Words in the title, or the number in any spelling.")
+        Line | None,
+        Query(
+            description="Search for words in the title, or for the notice's number in any common format."
+        ),
     ] = None,
 ) -> Page[IssuedNoticeOut]:
-    """Notices that would reveal the parties of a case or who has voted are left out."""
+    """Lists issued notices, newest first. Notices that would reveal the parties to a case, or who has voted, are
+    omitted.
+    """
     wanted = {"about_id": about_id, "kind": kind, "q": q}
     filters: dict[str, Any] = {name: value for name, value in wanted.items() if value}
     return await pager.page(
@@ -408,7 +465,7 @@ async def list_notices(
 
 @notices_router.get(
     "/{notice_id}/addressees",
-    summary="Proof of service of a notice",
+    summary="List a notice's addressees with proof of delivery",
     dependencies=[Depends(ReleasedColumns(*AddresseeOut.model_fields))],
 )
 @declares(RosterNotReady)
@@ -420,10 +477,9 @@ async def list_addressees(
         Acknowledgements, Query(description="Only addressees with this status.")
     ] = Acknowledgements.ALL,
 ) -> AddresseesOut:
-    """The addressees, when the notice arrived at each, and when each read and acknowledged it.
+    """Lists the addressees of a notice, with the times at which each received, read and acknowledged it.
 
-    Members that have not acknowledged a circular get
-    a reminder three days before the last day, and one on the day after it.
+    Members that have not acknowledged a circular are reminded three days before the deadline and on the day after it.
     """
     notice = await addressees.get_issued_notice(ctx.db, notice_id, OPEN_TYPES)
     page = await pager.page(

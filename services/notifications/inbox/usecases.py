@@ -1,4 +1,4 @@
-"""Marks a notice as read or acknowledged."""
+"""The use case that marks a notice as read or acknowledged."""
 
 from services.notifications.circulars.store.reach import ReceivedNotice
 from services.notifications.notices.domain.notice import NoticeReading
@@ -10,7 +10,10 @@ from shared.kernel.actor import Actor, subject_of
 async def mark_notice(
     tx: Transaction, notice: ReceivedNotice, actor: Actor, *, acknowledged: bool
 ) -> NoticeReading:
-    """Mark a notice as read by the caller's unit or by an officer, or as ``acknowledged``. Only the first call has an effect."""
+    """Mark a notice as read, or as ``acknowledged``, for the calling member or officer, and return the new state.
+
+    Repeated calls have no effect.
+    """
     if notice.read_at is not None and not acknowledged:
         return NoticeReading(
             notice.id, notice.member_id, notice.read_at, acknowledged_at=notice.acknowledged_at

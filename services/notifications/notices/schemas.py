@@ -1,4 +1,4 @@
-"""Models and example values that circulars and notices share."""
+"""Response models and example values shared by the circular and notice APIs."""
 
 from typing import Literal
 
@@ -24,7 +24,9 @@ DEADLINE = {
 
 
 class WordingOut(View):
-    """A text in Chinese, which is ``authoritative``. ``en`` is a translation, null if there is none."""
+    """A text in Chinese, which is the `authoritative` version. `en` is the English translation, or null if there is
+    none.
+    """
 
     model_config = ConfigDict(from_attributes=True)
 
@@ -34,5 +36,5 @@ class WordingOut(View):
 
 
 def deadline_out(deadline: Deadline | None) -> DeadlineOut | None:
-    """Convert a deadline; None stays None."""
+    """Convert a deadline to its response model, or return None if there is no deadline."""
     return DeadlineOut.from_row(deadline.basis, on=deadline.on) if deadline else None

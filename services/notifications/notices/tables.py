@@ -1,4 +1,6 @@
-"""The tables of notices, their addressees and read marks. The other subjects add their tables to its ``metadata``."""
+"""Tables for notices, their addressees and read markers. The service's other packages add tables to this
+``metadata``.
+"""
 
 from sqlalchemy import (
     Boolean,
@@ -92,7 +94,10 @@ notice_readings = Table(
     Column("acknowledged_by", SubjectText),
     comment="When a member read and acknowledged a notice. No row: it has done neither. For officers, member_id is the role.",
 )
-"""The role stands for all its officers, and only the first releases write it. One officer is the ``digest_of`` the subject."""
+"""Read and acknowledgement markers for notices. For an officer, ``member_id`` is the ``digest_of`` their subject.
+
+Only the first releases write a role there, which applies to all officers with that role.
+"""
 
 mergers = Table(
     "mergers",

@@ -1,4 +1,4 @@
-"""The lifecycle of a circular."""
+"""The state machine of a circular: its statuses, actions and transitions."""
 
 from enum import StrEnum
 
@@ -15,7 +15,7 @@ class CircularStatus(StrEnum):
 
 
 class CircularAction(StrEnum):
-    """The actions on a circular. Each has the name of its route."""
+    """An action that the secretary can perform on a circular. Each value is also the name of the action's route."""
 
     DRAFT = "draft"
     SCHEDULING = "scheduling"

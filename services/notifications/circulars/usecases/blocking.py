@@ -1,4 +1,7 @@
-"""Block what was sent by mistake, and tell all who got a mistake, also after they changed their sector or left."""
+"""Use cases that block (erase) circular content sent by mistake and notify the recipients of a mistake.
+
+Recipients are notified even if they have since changed sector or left.
+"""
 
 from collections.abc import Sequence
 from typing import Any
@@ -31,11 +34,14 @@ from shared.kernel.terms import civil_day
 from shared.kernel.text import Text
 
 UNITS = 3_000
-"""So many fit into an event beside the longest reasons."""
+"""Maximum number of units per event, so that the event still has room for reasons of the maximum length."""
 
 
 async def block_text(tx: Transaction, circular_id: str, reasons: str) -> Circular:
-    """Erase the text of an issued circular, also in corrections that have the same one. It needs a second officer."""
+    """Erase the text of an issued circular and of any corrections with the same text.
+
+    This requires a second officer's approval.
+    """
     circular, editions = await _with_editions(tx, circular_id)
     check_not_blocked(circular.blocked)
     same = [
@@ -59,7 +65,10 @@ async def block_text(tx: Transaction, circular_id: str, reasons: str) -> Circula
 async def block_document(
     tx: Transaction, circular_id: str, document_id: str, reasons: str
 ) -> Circular:
-    """Erase a file of an issued circular, and the copies of it that corrections have. It needs a second officer."""
+    """Erase a file of an issued circular, and any copies attached to its corrections.
+
+    This requires a second officer's approval.
+    """
     circular, editions = await _with_editions(tx, circular_id)
     check_not_blocked(circular.blocked, document_id)
     file, same = await CIRCULAR_FILES.get(tx, document_id, circular_id=circular_id), {}
@@ -75,7 +84,10 @@ async def block_document(
 
 
 async def read_circular(db: Reader, circular_id: str, actor: Actor) -> Circular:
-    """A circular that ``actor`` can read. Officers who can approve a block read it while the request waits. Raises NotFound."""
+    """Return a circular if ``actor`` may read it, or raise ``NotFound``.
+
+    Officers who can approve a request to block the circular may read it while that request is pending.
+    """
     if not actor.roles or actor.has(Role.SECRETARY):
         return await reach.get_circular(db, circular_id, actor)
     if not await blocking.is_block_waiting(db, circular_id):
@@ -90,14 +102,17 @@ async def _with_editions(tx: Transaction, circular_id: str) -> tuple[Circular, l
         raise NotFound
     circular.begin_blocking(tx.now)
     if not (await notices.roster_at_issue(tx)).register_version:
-        raise RosterNotReady  # some who got it would not be told
+        raise RosterNotReady  # some recipients would not be notified
     return circular, editions
 
 
 async def _block(
     tx: Transaction, circular: Circular, same: Sequence[Circular], reasons: str, file: str | None
 ) -> None:
-    """Save the circulars that had the text or the ``file``, and tell each unit once. The question has no content, because it stays."""
+    """Save the circulars whose text or ``file`` was erased, notify each recipient once, and require approval.
+
+    The approval request does not include the erased content, because the request is retained.
+    """
     for one in same:
         await circulars.save_circular(tx, one)
     sent = [await blocking.notice_about(tx, one.id) for one in same if one.issued_at]
@@ -121,10 +136,10 @@ async def _block(
 async def tell_of_correction(
     tx: Transaction, corrected: Circular, correction: Notice, mistake: str | None
 ) -> None:
-    """Tell those who got ``corrected``, and do not get its ``correction``, what was wrong.
+    """Notify the units that received a circular, but not its correction, of what was wrong.
 
-    They do not get the new text: the mistake may have been that they were named. For the same reason, a named unit hears
-    only of the correction of what it got itself.
+    They do not receive the corrected text, because the mistake may have been to address them at all. For the same
+    reason, an individually named unit is notified only of the correction of a circular that it received itself.
     """
     earlier = [corrected]
     if correction.audience.kind is not AudienceKind.MEMBERS:
@@ -149,7 +164,10 @@ def _about(circular: Circular) -> dict[str, Any]:
 
 
 async def write_to_those_who_left(tx: Transaction, event: Event) -> None:
-    """Send the notice about ``event``, which puts a mistake right, to the last address of the units that got it and have left."""
+    """E-mail the notice about a correcting ``event`` to the former members that received the mistake.
+
+    The e-mail goes to each former member's last contact address.
+    """
     wrong = None
     if isinstance(event, BulletinPublished):
         if event.erratum_of is None:

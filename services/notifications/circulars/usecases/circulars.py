@@ -1,4 +1,4 @@
-"""Use cases of circulars: drafting, scheduling, issue, correction and acknowledgements."""
+"""Use cases that draft, schedule, issue and correct circulars, and send acknowledgement reminders."""
 
 from dataclasses import replace
 from datetime import datetime
@@ -43,7 +43,7 @@ from shared.kernel.versions import Expected
 
 
 async def draft_circular(tx: Transaction, content: Content, slip: str | None = None) -> Circular:
-    """Create a draft. Only the secretary sees a circular before its issue."""
+    """Create a draft circular. Only the secretary can see it until it is issued."""
     await _check_sector(tx, content)
     circular = Circular(
         new_id("cir"), replace(content, mistake=None), created_at=tx.now, updated_at=tx.now
@@ -56,7 +56,10 @@ async def draft_circular(tx: Transaction, content: Content, slip: str | None = N
 async def edit_circular(
     tx: Transaction, circular_id: str, content: Content, expected: Expected, slip: str | None = None
 ) -> Circular:
-    """Replace the content of a draft. ``slip``: its reply slip, empty for none, or None to keep it."""
+    """Replace the content of a draft circular.
+
+    ``slip`` is the new reply slip text. An empty string removes the reply slip, and None leaves it unchanged.
+    """
     circular = await _lock_expected(tx, circular_id, expected)
     await _check_sector(tx, content)
     circular.edit(content, tx.now)
@@ -66,7 +69,7 @@ async def edit_circular(
 
 
 async def preview_circular(db: Reader, circular_id: str) -> Preview:
-    """Preview the notice of a circular and the number of members that it would go to."""
+    """Return a preview of a circular's notice, with the number of members that would receive it."""
     found = await reach.get_reach(db, circular_id)
     preview = found.circular.preview(
         register_version=found.watermark,
@@ -81,7 +84,7 @@ async def preview_circular(db: Reader, circular_id: str) -> Preview:
 async def schedule_circular(
     tx: Transaction, circular_id: str, issue_at: datetime, actor: Actor, expected: Expected
 ) -> Circular:
-    """Schedule the issue of a circular. It goes to the members at that time."""
+    """Schedule a circular to be issued at ``issue_at``, to the units that are members at that time."""
     circular = await _lock_expected(tx, circular_id, expected)
     circular.check_days(civil_day(issue_at, tx.zone))
     circular.schedule(issue_at, subject_of(actor), tx.now)
@@ -90,7 +93,7 @@ async def schedule_circular(
 
 
 async def unschedule_circular(tx: Transaction, circular_id: str, expected: Expected) -> Circular:
-    """Make a scheduled circular a draft again."""
+    """Turn a scheduled circular back into a draft."""
     circular = await _lock_expected(tx, circular_id, expected)
     circular.unschedule(tx.now)
     await circulars.save_circular(tx, circular)
@@ -98,7 +101,7 @@ async def unschedule_circular(tx: Transaction, circular_id: str, expected: Expec
 
 
 async def discard_circular(tx: Transaction, circular_id: str, expected: Expected) -> Circular:
-    """Discard a draft. If it was a correction, another correction is then possible."""
+    """Discard a draft circular. If it was a correction, the original circular can then be corrected again."""
     circular = await _lock_expected(tx, circular_id, expected)
     circular.discard(tx.now)
     await circulars.save_circular(tx, circular)
@@ -112,7 +115,7 @@ async def discard_circular(tx: Transaction, circular_id: str, expected: Expected
 async def correct_circular(
     tx: Transaction, circular_id: str, expected: Expected, mistake: str | None = None
 ) -> Circular:
-    """Create the draft of a correction, with the content of the issued circular."""
+    """Create and return a draft correction that copies the content and files of an issued circular."""
     circular = await _lock_expected(tx, circular_id, expected)
     correction = circular.open_correction(new_id("cir"), tx.now, tx.zone, mistake)
     await circulars.save_circular(tx, circular)
@@ -122,14 +125,14 @@ async def correct_circular(
 
 
 async def add_document(tx: Transaction, circular_id: str, title: str, upload: Upload) -> StoredFile:
-    """Add a file to a draft. Returns its row."""
+    """Attach a file to a draft circular and return the file's metadata."""
     circular = await circulars.lock_circular(tx, circular_id)
     circular.check_takes_document(len(await documents_of(tx, circular_id)))
     return await CIRCULAR_FILES.add(tx, title, upload, circular_id=circular_id)
 
 
 async def delete_document(tx: Transaction, circular_id: str, document_id: str) -> None:
-    """Delete a file from a draft."""
+    """Delete a file attached to a draft circular."""
     (await circulars.lock_circular(tx, circular_id)).check_takes_document(0)
     await CIRCULAR_FILES.delete(tx, document_id, circular_id=circular_id)
 
@@ -137,37 +140,41 @@ async def delete_document(tx: Transaction, circular_id: str, document_id: str) -
 async def issue_circular(
     tx: Transaction, circular_id: str, actor: Actor, expected: Expected
 ) -> Circular:
-    """Issue a circular now, with the next number, to the members at the roster's latest register version."""
+    """Issue a circular immediately. The latest version of the local member register determines the addressees."""
     circular = await _lock_expected(tx, circular_id, expected)
     await _issue(tx, circular, subject_of(actor))
     return circular
 
 
 async def issue_due_circular(tx: Transaction) -> int:
-    """Issue the scheduled circular that is due first. Returns 0 if none is due or the roster is not ready, else 1.
+    """Issue the scheduled circular that has been due longest, and return the number of circulars processed (0 or 1).
 
-    Named units that have left get nothing, and the secretary is told. If nobody is left, the circular becomes a draft again and
-    records the reason.
+    Return 0 if no circular is due or the local copy of the member register is not ready. Named units that have left are
+    skipped, and the secretary is notified. If no addressee remains, the circular becomes a draft again and records the
+    error code.
     """
     circular = await circulars.lock_due_circular(tx)
     if circular is None:
         return 0
     content = circular.content
     try:
-        async with tx.savepoint():  # else a number could be used up without a circular
+        async with tx.savepoint():  # a failed issue must not use up a number
             await _leave_out_former_members(tx, circular)
             await _issue(tx, circular, circular.ordered_by)
     except RosterNotReady:
         return 0
     except (NamedUnitsNotMembers, AcknowledgeByTooEarly) as refusal:
-        circular.content = content  # with all units that the secretary named
+        circular.content = content  # restore the full list of named units
         circular.unschedule(tx.now, refused=refusal.code)
         await circulars.save_circular(tx, circular)
     return 1
 
 
 async def _roster_for(tx: Transaction, circular: Circular) -> RosterAtIssue:
-    """A correction can name the units that got the mistake, also if they have left."""
+    """Return the state of the local member register for issuing ``circular``.
+
+    For a correction, named addressees of the corrected circular are not reported as absent, even if they have left.
+    """
     named = circular.content.audience.member_ids
     roster = await notices.roster_at_issue(tx, named)
     if not (roster.absent and circular.corrects):
@@ -191,9 +198,10 @@ async def _leave_out_former_members(tx: Transaction, circular: Circular) -> None
 
 
 async def remind_to_acknowledge(tx: Transaction) -> int:
-    """Remind the members that have not acknowledged a circular, three days before the last day and the day after it.
+    """Send the automatic acknowledgement reminder for one circular whose reminder is due.
 
-    Returns 0 if no reminder is due or the roster is not ready, else 1.
+    Reminders are due three days before the deadline and on the day after it. Return 1 if a circular was processed, or 0
+    if no reminder is due or the local copy of the member register is not ready.
     """
     if not (await watermark(tx)).is_whole:
         return 0
@@ -209,7 +217,11 @@ async def remind_to_acknowledge(tx: Transaction) -> int:
 
 
 async def remind_of_circular(tx: Transaction, circular_id: str, expected: Expected) -> Circular:
-    """Remind the members that have not acknowledged a circular. Raises NotAllowedNow, and RemindedToday."""
+    """Send a manual reminder to the members that have not acknowledged a circular.
+
+    Raise ``NotAllowedNow`` if no acknowledgement is expected, and ``RemindedToday`` if a reminder was already sent
+    today.
+    """
     circular = await _lock_expected(tx, circular_id, expected)
     circular.remind(tx.now)
     if await circulars.was_reminded_today(tx, circular_id):
@@ -223,7 +235,7 @@ async def remind_of_circular(tx: Transaction, circular_id: str, expected: Expect
 async def ask_to_acknowledge(
     tx: Transaction, circular: Circular, awaited: AwaitedAcknowledgement
 ) -> None:
-    """Remind the members that have not acknowledged the circular."""
+    """Publish ``AcknowledgementDue`` events for the members that have not acknowledged the circular."""
     units = await outstanding_units(tx, circular.content.audience.kind, awaited.notice_id)
     await tx.publish(
         *(

@@ -1,4 +1,4 @@
-"""A unit fills in a reply slip, or the secretary does so for it."""
+"""Use cases for answering a circular's reply slip, by a member or by the secretary on its behalf."""
 
 import asyncio
 
@@ -22,7 +22,10 @@ from shared.kernel.actor import Actor, subject_of
 async def reply(
     tx: Transaction, notice_id: str, given: Answers, actor: Actor, unit: str | None = None
 ) -> None:
-    """Save a reply, which also acknowledges the notice. ``unit``: the one for which the secretary enters it."""
+    """Save a member's answers to a notice's reply slip, and mark the notice as acknowledged.
+
+    ``unit`` is the member's id if the secretary records the reply on its behalf.
+    """
     notice = await _open_slip(tx, notice_id, actor, unit)
     reading = await notices.lock_reading(tx, notice_id, notice.member_id)
     files = await replies.files_of(tx, notice_id, notice.member_id)
@@ -42,9 +45,10 @@ async def add_file(
     actor: Actor,
     unit: str | None = None,
 ) -> StoredFile:
-    """Store a file that the next reply can name."""
+    """Store an uploaded file, so that the member's next reply to the notice can reference it."""
     notice = await _open_slip(tx, notice_id, actor, unit)
-    await notices.lock_reading(tx, notice_id, notice.member_id)  # so that the count holds
+    # The lock prevents concurrent uploads from exceeding the file limit.
+    await notices.lock_reading(tx, notice_id, notice.member_id)
     check_takes_file(
         notice.questions or (), len(await replies.files_of(tx, notice_id, notice.member_id))
     )
@@ -65,7 +69,10 @@ async def _open_slip(
 
 
 async def keep_replies(tx: Transaction, corrected_id: str, correction: Notice) -> None:
-    """Move the replies to a correction with the same questions. Its addressees then only confirm or change them."""
+    """Move the replies to a circular to its correction, if both have the same questions.
+
+    The correction's addressees then only need to confirm or change their replies.
+    """
     if correction.questions is None:
         return
     corrected = await blocking.notice_about(tx, corrected_id)

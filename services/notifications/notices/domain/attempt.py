@@ -1,6 +1,7 @@
-"""One attempt to deliver a webhook: its outcome, and when the next attempt is due.
+"""Outcomes of webhook delivery attempts, and the retry schedule.
 
-Sources: the Standard Webhooks specification (schedule, 410, ``Retry-After``); RFC 9110 sections 5.6.7, 10.2.3 and 15.
+Based on the Standard Webhooks specification (schedule, 410, ``Retry-After``) and RFC 9110, sections 5.6.7, 10.2.3 and
+15.
 """
 
 import re
@@ -14,10 +15,10 @@ from services.notifications.notices.domain.lifecycle import DELIVERY, DeliveryAc
 from shared.kernel.mailbox import LONGEST_PAUSE_AFTER, MailboxFault
 
 DEADLINE = timedelta(seconds=20)
-"""Time limit of one attempt, including the DNS lookup, the connection, TLS and the response."""
+"""Timeout for one delivery attempt, including the DNS lookup, the connection, TLS and the response."""
 
 STORED_BYTES = 1024
-"""How much of a response body the delivery log keeps."""
+"""Maximum number of bytes of a response body that are stored in the delivery log."""
 
 _SECONDS, _MINUTES, _HOURS = timedelta(seconds=1), timedelta(minutes=1), timedelta(hours=1)
 
@@ -32,14 +33,14 @@ SCHEDULE: Sequence[timedelta] = (
     20 * _HOURS,
     24 * _HOURS,
 )
-"""The delays after the first, second, … failed attempt: ten attempts over 75.6 hours."""
+"""The retry delay after each failed delivery attempt, for a total of ten attempts over 75.6 hours."""
 
 JITTER = 0.2
 WITNESSED = timedelta(minutes=1)
 OVERLOADED_PAUSE = 60 * _SECONDS
 LONGEST_RETRY_AFTER = 24 * _HOURS
 FIFTY_YEARS = timedelta(days=50 * 365.2425)
-"""How far a year of two digits can be ahead."""
+"""How far in the future an HTTP date with a two-digit year may be before it is read as a past date."""
 
 _SHORT_YEAR = re.compile(r"-\d\d ")
 _OVERLOADED = frozenset({502, 504})
@@ -47,11 +48,12 @@ _MAY_ASK_TO_WAIT = frozenset({429, 503})
 
 
 class AttemptOutcome(StrEnum):
-    """How an attempt ended.
+    """The outcome of a webhook delivery attempt.
 
-    ``interrupted``: Gongyue stopped the attempt; the webhook may have arrived. ``unconfirmed``: the receiver answered an
-    ownership check without the challenge. ``unsigned``: the endpoint's secret cannot be decrypted, so nothing was sent;
-    rotate the secret. ``fault``: an unexpected error in Gongyue, which is in the server log.
+    - `interrupted`: Gongyue aborted the attempt. The webhook may have arrived.
+    - `unconfirmed`: the receiver responded to an ownership check without returning the challenge.
+    - `unsigned`: nothing was sent, because the endpoint's secret cannot be decrypted. Rotate the secret.
+    - `fault`: an unexpected error occurred in Gongyue. See the server log.
     """
 
     DELIVERED = "delivered"
@@ -71,7 +73,7 @@ class AttemptOutcome(StrEnum):
 
     @property
     def is_failure(self) -> bool:
-        """True if the attempt counts towards the delivery's limit of ten attempts."""
+        """Whether the attempt counts as a failure toward the delivery's limit of ten attempts."""
         return self not in (AttemptOutcome.DELIVERED, AttemptOutcome.INTERRUPTED)
 
 
@@ -83,9 +85,10 @@ _NOT_THE_RECEIVERS = frozenset(
 def failing_since(
     before: datetime | None, outcome: AttemptOutcome, at: datetime
 ) -> datetime | None:
-    """Since when all attempts at a receiver have failed, after an attempt at the time ``at``. None after a success.
+    """Return the start of a webhook receiver's current run of failures, updated for an attempt made at ``at``.
 
-    Errors of Gongyue itself change nothing.
+    ``before`` is the previous value. Return None after a successful attempt. Errors in Gongyue itself leave the value
+    unchanged.
     """
     if outcome is AttemptOutcome.DELIVERED:
         return None
@@ -94,19 +97,21 @@ def failing_since(
 
 @dataclass(slots=True)
 class WayOut:
-    """Tells receivers that fail from a fault of Gongyue's own network, during which none of them answers.
+    """Distinguishes failing webhook receivers from an outage of Gongyue's own network, in which no receiver responds.
 
-    ``answered_at``: the latest attempt that any receiver answered, with whatever status. ``is_certain``: the network is
-    taken to work, as in a trial, whose only receiver is stopped on purpose.
+    ``answered_at`` is the time of the latest attempt that got a response from any receiver, with any status. If
+    ``is_certain`` is true, the network is assumed to work, as in a trial installation whose only receiver is stopped on
+    purpose.
     """
 
     answered_at: datetime | None = None
     is_certain: bool = False
 
     def blames_receiver(self, status: int | None, at: datetime) -> bool:
-        """Whether an attempt at the time ``at`` says something about its receiver. ``status``: None if it did not answer.
+        """Record a delivery attempt, and return whether its result is due to the receiver rather than our own network.
 
-        Silence does so only if some receiver has answered within the last minute.
+        ``status`` is the response status, or None if there was no response. A missing response is attributed to the
+        receiver only if some receiver has responded within the last minute.
         """
         if status is not None or self.is_certain:
             self.answered_at = max(at, self.answered_at or at)
@@ -115,12 +120,15 @@ class WayOut:
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """The result of one request. ``body`` is at most 16 KiB. ``status`` is None if there was no response.
+    """The result of one attempt to deliver a webhook or e-mail.
 
-    ``shown``: whether the endpoint's owner may see the body. False if the target is in an allowed private network.
-    ``is_missing``: a mail server said that there is no such address, with or without the code for it.
-    ``mailbox_fault``: the association's own mailbox is the cause, so the attempt does not count.
-    ``is_after_data``: a mail server accepted the recipient, and refused the content.
+    - ``status``: the response status, or None if there was no response.
+    - ``body``: the response body, at most 16 KiB.
+    - ``shown``: whether the endpoint's owner may see the body. False if the target is in an allowed private network.
+    - ``is_missing``: the mail server reported that the address does not exist, with or without the matching status
+      code.
+    - ``mailbox_fault``: set if the association's own e-mail account caused the failure, so the attempt does not count.
+    - ``is_after_data``: the mail server accepted the recipient but rejected the content.
     """
 
     outcome: AttemptOutcome
@@ -136,7 +144,10 @@ class Answer:
     def of(
         status: int, retry_after: str | None = None, body: bytes = b"", *, shown: bool = True
     ) -> "Answer":
-        """The result for an HTTP ``status``: 2xx means delivered, 3xx is not followed, 410 disables the endpoint."""
+        """Build the result of a webhook delivery attempt from an HTTP response.
+
+        A 2xx status means delivered, a 3xx redirect is not followed, and 410 disables the endpoint.
+        """
         if 200 <= status < 300:
             outcome = AttemptOutcome.DELIVERED
         elif 300 <= status < 400:
@@ -156,11 +167,11 @@ def pause_after(
     lot: float,
     schedule: Sequence[timedelta] = SCHEDULE,
 ) -> timedelta | None:
-    """The delay before the next attempt, or None if there is none.
+    """Return the delay before retrying a failed delivery, or None if it must not be retried.
 
-    ``failures``: the number of failed attempts, including this one. ``lot``: a random number from -1 to 1 for the jitter
-    of ±20 %, which spreads the retries of endpoints that failed at the same time. The delay is at least what the receiver
-    asks for by ``Retry-After``, up to one day.
+    ``failures`` is the number of failed attempts, including this one. ``random_factor`` is a random number from -1 to 1
+    that adds up to ±20% jitter, which spreads out the retries of endpoints that failed at the same time. The delay is
+    at least as long as the receiver's ``Retry-After`` header requests, up to one day.
     """
     if answer.mailbox_fault:
         failures = min(failures, LONGEST_PAUSE_AFTER, len(schedule))
@@ -173,9 +184,10 @@ def pause_after(
 
 
 def hold_asked_by(answer: Answer, now: datetime) -> timedelta:
-    """How long the receiver asks for no requests by ``Retry-After``: up to one day, or zero.
+    """Return how long to pause all requests to an endpoint, based on ``Retry-After``: from zero up to one day.
 
-    After a failure of our own mailbox, the address goes to the end of the queue, so that the next probe is for another one.
+    If the association's own e-mail account failed, return one second. This moves the address to the end of the queue,
+    so that the next probe uses a different address.
     """
     if answer.mailbox_fault:
         return _SECONDS
@@ -186,7 +198,9 @@ def hold_asked_by(answer: Answer, now: datetime) -> timedelta:
 
 @dataclass(frozen=True, slots=True)
 class Verdict:
-    """The status of a delivery after an attempt. ``pause``: the delay before the next attempt, None if there is none."""
+    """The status of a delivery after an attempt. ``pause`` is the delay before the retry, or None if there is no
+    retry.
+    """
 
     status: DeliveryStatus
     pause: timedelta | None
@@ -195,9 +209,10 @@ class Verdict:
 def verdict(
     answer: Answer, failures: int, *, now: datetime, lot: float, schedule: Sequence[timedelta]
 ) -> Verdict:
-    """Decide whether a delivery succeeded, failed or is retried. ``failures``: the number of earlier failed attempts.
+    """Decide whether a delivery has succeeded, has failed permanently or will be retried.
 
-    An interrupted attempt is retried at once and does not count as a failure.
+    ``failures`` is the number of earlier failed attempts. An interrupted attempt is retried immediately and does not
+    count as a failure.
     """
     pause = None
     if answer.outcome is AttemptOutcome.DELIVERED:
@@ -211,7 +226,7 @@ def verdict(
 
 
 def _asked_for(retry_after: str, now: datetime) -> timedelta:
-    """The delay that a ``Retry-After`` header asks for; zero if it is neither seconds nor a date."""
+    """Parse a ``Retry-After`` header into a delay of at most one day. Return zero if the value is invalid."""
     text = retry_after.strip()
     if len(text) > 40:
         return timedelta(0)
@@ -225,10 +240,13 @@ def _asked_for(retry_after: str, now: datetime) -> timedelta:
 
 
 def _instant(http_date: str, now: datetime) -> datetime:
-    """A date in one of the three forms of HTTP. Raises ValueError, TypeError or OverflowError."""
+    """Parse a date in any of the three HTTP date formats.
+
+    Raise ``ValueError``, ``TypeError`` or ``OverflowError`` if the date is invalid.
+    """
     instant = parsedate_to_datetime(http_date)
     if instant.tzinfo is None:
-        instant = instant.replace(tzinfo=UTC)  # the form of asctime() names no zone
+        instant = instant.replace(tzinfo=UTC)  # the asctime() format has no time zone
     if _SHORT_YEAR.search(http_date):
         latest = now + FIFTY_YEARS
         instant = instant.replace(year=latest.year - (latest.year - instant.year) % 100)

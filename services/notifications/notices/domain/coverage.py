@@ -1,4 +1,4 @@
-"""Which mandate covers which notice, and which notices cannot wait for the morning."""
+"""The mandate scope (permission) that each kind of notice requires, and the kinds of notices that are urgent."""
 
 from shared.kernel.actor import Scope
 
@@ -10,22 +10,26 @@ SCOPES = (
     ("membership.mandate.", Scope.ALL),
     ("membership.representative.", Scope.ALL),
 )
-"""The scope that is needed to act on a notice, by the beginning of its kind. The first row that fits counts."""
+"""The mandate scope required to act on a notice, by the prefix of the notice's kind. The first match applies."""
 
 OTHERWISE = Scope.CIRCULARS
 
 ALSO_READS = {Scope.CIRCULARS: Scope.VOTE}
-"""A mandate with the first scope can also read the notices that need the second, but gets no e-mail about them."""
+"""Maps a mandate scope to another scope whose notices it may also read, without receiving e-mail about them."""
 
 URGENT = frozenset(
     {"membership.member.record_changed.v1", "membership.member.claim_code_issued.v1"}
 )
-"""Somebody may be taking the unit out or over. The legal representative must not hear of it after the holidays."""
+"""The kinds of notices that are e-mailed without waiting for office hours.
+
+They can mean that someone is taking over the unit or ending its membership, so the legal representative must not learn
+of it only after the holidays.
+"""
 
 AFTER_EXIT = "inbox.after_exit_term"
-"""The term in which the representatives of a former member still read its notices."""
+"""The rulebook key for how long the representatives of a former member can still read its notices."""
 
 
 def scope_for(kind: str) -> Scope:
-    """The scope with which a person reads a notice of this ``kind``, and gets it by e-mail."""
+    """Return the mandate scope that a representative needs to read notices of this ``kind`` and get them by e-mail."""
     return next((scope for start, scope in SCOPES if kind.startswith(start)), OTHERWISE)

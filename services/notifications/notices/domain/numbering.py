@@ -1,8 +1,8 @@
-"""The numbers of notices. They have no gaps, so a member notices when one is missing.
+"""Serial numbers of notices. They have no gaps, so a member can tell when a notice is missing.
 
-Notices that every member must get have a number. This service numbers circulars (C), results (R) and promulgations (P),
-each from 1 in every civil year. Other numbers come from the service that publishes the event. A notice to some members has
-no number, because the others would see a gap.
+Only notices that every member must receive are numbered. This service numbers circulars (C), results (R) and
+promulgations (P), each starting from 1 in every calendar year. Other numbers come from the service that publishes the
+event. A notice to only some members has no number, because the others would see a gap.
 """
 
 import re
@@ -17,10 +17,11 @@ _TYPED = re.compile(r"([A-Z])? ?(?:(20[0-9]{2}) ?)?([0-9]{1,6})")
 
 
 def numbers_meant(typed: str) -> str | None:
-    """A regular expression for the numbers that a person can mean with ``typed``. None if that is no number.
+    """Convert search input to a regular expression for the notice numbers it may refer to, or None if it is not a
+    number.
 
-    C-2026-031 is also c2026031, 2026/31, 〔2026〕31号, No. 31 and 31. As it is printed, it also counts among other words, such
-    as the subject of its e-mail, which can name the unit.
+    For example, c2026031, 2026/31, 〔2026〕31号, No. 31 and 31 all match C-2026-031. A number in its exact printed format
+    is also recognized within other text, such as a pasted e-mail subject that includes the unit's name.
     """
     typed = normalize("NFKC", typed)
     parts = _BETWEEN.sub(" ", typed.upper()).split()
@@ -34,14 +35,15 @@ def numbers_meant(typed: str) -> str | None:
 
 @dataclass(frozen=True, slots=True)
 class Number:
-    """The number of a notice: its class (the first letter), civil year and sequence. Sequence 0 is never assigned."""
+    """The serial number of a notice: its class (prefix letter), calendar year and sequence. Sequence 0 is never
+    assigned.
+    """
 
     number_class: str
     year: int
     sequence: int
 
     def next(self) -> "Number":
-        """The next number."""
         return replace(self, sequence=self.sequence + 1)
 
     def __str__(self) -> str:

@@ -1,7 +1,7 @@
-"""The reply slip of a circular: the secretary writes one question on each line.
+"""Parser for a circular's reply slip, a questionnaire that the secretary writes with one question per line.
 
-After a colon stands how it is answered: choices with a slash between them, 数字 (``number``) or 文件 (``file``). Otherwise the
-answer is a text. The questions below a line 每人 (``each person``) or 每条 (``each comment``) can be answered several times.
+The answer type follows a colon: choices separated by slashes, 数字 (``number``) or 文件 (``file``). The default is free
+text. Questions below a line 每人 (``each person``) or 每条 (``each comment``) can be answered several times.
 """
 
 import re
@@ -10,7 +10,7 @@ from enum import StrEnum
 
 
 class AnswerKind(StrEnum):
-    """How a question is answered."""
+    """The type of answer that a reply slip question expects."""
 
     TEXT = "text"
     NUMBER = "number"
@@ -24,12 +24,16 @@ KINDS = {
     **dict.fromkeys(("文件", "附件", "file"), AnswerKind.FILE),
 }
 _COLON = re.compile(r"：|:\s|(?<!\d):(?!//)")
-"""Not that of a time or a web address."""
+"""Matches the colon between a question and its answer type, but not a colon in a time or URL."""
 
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """A question. ``options``: the choices. ``repeated``: it is answered for each person or comment."""
+    """A question on a circular's reply slip.
+
+    ``options`` lists the choices of a multiple-choice question. A ``repeated`` question is answered once per person or
+    comment.
+    """
 
     text: str
     kind: AnswerKind = AnswerKind.TEXT
@@ -38,7 +42,10 @@ class Question:
 
 
 def questions_of(slip: str | None) -> tuple[Question, ...] | None:
-    """The questions in the lines of ``slip``, or None. Every text can be read, so nobody has to learn a syntax."""
+    """Parse the text of a reply slip into questions, one per line. Return None if there are none.
+
+    Any text is accepted, so that authors do not have to learn a syntax.
+    """
     found, counts, repeated = dict[str, Question](), dict[str, int](), False
     for line in (slip or "").splitlines():
         question = _question(line.strip())
@@ -55,7 +62,7 @@ def questions_of(slip: str | None) -> tuple[Question, ...] | None:
 
 
 def _question(line: str) -> Question:
-    # A question is also the name of a field, in which browsers change straight quotes.
+    # Use curly quotes: the question is also a form field name, and browsers alter straight quotes in those.
     line = re.sub(r'"([^"]*)"', r"“\1”", line).replace('"', "”")
     text, answer, *_ = (part.strip(" \u3000_＿") for part in (*_COLON.split(line, maxsplit=1), ""))
     options = tuple(dict.fromkeys(filter(None, map(str.strip, re.split("[/／□]", answer)))))

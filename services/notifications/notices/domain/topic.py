@@ -1,6 +1,6 @@
-"""Notices with the same topic say how one thing stands, so the latest makes the others obsolete.
+"""Notice topics. Notices with the same topic report the state of the same thing, so the latest supersedes the others.
 
-People get only the latest by e-mail and in their groups. Inboxes and webhooks have all.
+Only the latest is sent by e-mail and to group chats. Inboxes and webhooks receive all of them.
 """
 
 import hashlib
@@ -8,18 +8,22 @@ from collections.abc import Iterable, Sequence
 from datetime import datetime, timedelta
 
 HOLD = timedelta(minutes=10)
-"""How long the message to people waits, in case what it says is a slip and taken back."""
+"""The delay before e-mails and chat posts about a notice with a topic are sent.
+
+The delay leaves time to undo a change that was made by mistake.
+"""
 
 
 def topic_of(words: str) -> str:
-    """The topic that a template names, in a form that has no names in it. Empty for none."""
+    """Hash a notice template's rendered topic, so that the stored value reveals no names. Return "" for no topic."""
     return hashlib.sha256(words.encode()).hexdigest()[:32] if words else ""
 
 
 def held_until(issued: Iterable[datetime]) -> datetime:
-    """When people hear of the last of the notices that were ``issued`` on one topic.
+    """Return the earliest time to send e-mails and chat posts for the latest of several notices on the same topic.
 
-    A notice that replaces a waiting one takes its time. So nobody can keep a unit from hearing by changing it again and again.
+    ``issued`` holds the notices' issue times. A notice that supersedes a delayed one inherits its send time, so that
+    repeated changes cannot postpone the notification indefinitely.
     """
     first, *later = sorted(issued)
     until = first + HOLD
@@ -30,5 +34,8 @@ def held_until(issued: Iterable[datetime]) -> datetime:
 
 
 def is_repeated(issued: Sequence[datetime]) -> bool:
-    """Whether the last of these notices came while an earlier one was held. Only then does an urgent e-mail wait."""
+    """Check whether the latest notice on a topic was issued while the e-mail for an earlier one was still delayed.
+
+    ``issued`` holds the notices' issue times. An urgent e-mail is delayed only in this case.
+    """
     return len(issued) > 1 and held_until(issued) < max(issued) + HOLD

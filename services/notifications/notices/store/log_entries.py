@@ -1,6 +1,6 @@
-"""Where the core touches the public log: it hands in entries, and its messages carry the newest checkpoint.
+"""The core's interface to the public log: queuing entries, and reading the latest checkpoint for webhook messages.
 
-The log and its tables are in ``optional/public_log``.
+The log itself and its tables are in ``optional/public_log``.
 """
 
 from services.notifications.notices.domain.log_entry import LogEntry
@@ -8,7 +8,7 @@ from shared.db.transaction import Reader, Transaction
 
 
 async def enter(tx: Transaction, *entries: LogEntry) -> None:
-    """Add entries to those that the next checkpoint takes into the log. An entry that exists is ignored."""
+    """Queue entries to be added to the public log at the next checkpoint. Duplicates are ignored."""
     await tx.run(
         """
         INSERT INTO log_entries (name, digest)
@@ -20,6 +20,6 @@ async def enter(tx: Transaction, *entries: LogEntry) -> None:
 
 
 async def newest_checkpoint(db: Reader) -> str | None:
-    """The newest checkpoint. None if the log is not in use."""
+    """Return the latest signed checkpoint of the public log, or None if the log is not in use."""
     signed: str | None = await db.value("SELECT checkpoint FROM log_state WHERE checkpoint <> ''")
     return signed

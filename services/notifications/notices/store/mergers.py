@@ -1,4 +1,4 @@
-"""Which unit has taken the place of which, also over several mergers (Art. 28)."""
+"""SQL for member mergers and the resulting successors, including chains of several mergers (Art. 28)."""
 
 from collections.abc import Iterable
 
@@ -10,7 +10,7 @@ from shared.contracts.membership import MemberEnded
 from shared.db.roster import roster_periods
 from shared.db.transaction import Transaction
 
-_STANDS = ~exists().where(  # a period whose ending was reversed has a further row
+_STANDS = ~exists().where(  # a reversed termination adds a later row for the same period
     roster_periods.c.period_id == mergers.c.period_id,
     roster_periods.c.entered_version > mergers.c.register_version,
 )
@@ -28,17 +28,20 @@ successions = _first.union_all(
         _STANDS,
     )
 )
-"""Each unit that has merged, when it did, and each of its successors."""
+"""Recursive CTE that pairs each merged unit and its merger time with each direct or indirect successor."""
 
 INHERITS = and_(
     successions.c.member_id == petitions.c.member_id,
     successions.c.recorded_at >= petitions.c.created_at,
 )
-"""SQL: a row of ``successions`` passes a petition on. What a unit submits after its return is its own."""
+"""SQL join condition that is true if a row of ``successions`` passes a petition on to the successor.
+
+Petitions that a unit submits after rejoining are not passed on.
+"""
 
 
 async def note_mergers(tx: Transaction, changes: Iterable[object]) -> None:
-    """Store the mergers among ``changes`` of the register. Storing one again changes nothing."""
+    """Store the mergers among the given member register ``changes``. Storing a merger again has no effect."""
     rows = (
         {
             "register_version": c.register_version,

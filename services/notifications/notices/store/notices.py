@@ -1,4 +1,4 @@
-"""Writes notices, their numbers, and what members have done with them."""
+"""SQL queries for notices, their serial numbers, and members' read and acknowledgement state."""
 
 from collections.abc import Sequence
 from typing import Any
@@ -26,13 +26,14 @@ from shared.kernel.chain import EMPTY_HEAD
 
 
 async def lock_number(tx: Transaction, number_class: str) -> Number:
-    """The last number of a class in the current civil year. It is locked until the transaction ends.
+    """Lock the counter of a notice number series for the current calendar year, and return the last number used.
 
-    Updates ``tx.now`` under the lock, so that a higher number never has an earlier time.
+    The lock is held until the transaction ends. ``tx.now`` is refreshed under the lock, so that a higher number never
+    has an earlier timestamp.
     """
     while True:
         year = tx.today.year
-        # Changes nothing if the row exists, but locks it. The time in the result is read after waiting for the lock.
+        # If the row exists, the no-op update locks it. The returned time is read after the lock is acquired.
         row = await tx.one(
             """
             INSERT INTO numbers (number_class, year, last) VALUES (:number_class, :year, 0)
@@ -48,16 +49,16 @@ async def lock_number(tx: Transaction, number_class: str) -> Number:
 
 
 async def save_number(tx: Transaction, number: Number) -> None:
-    """Record ``number`` as the last one of its class and year."""
+    """Record ``number`` as the last notice number used in its series and year."""
     key = {"number_class": number.number_class, "year": number.year}
     await tx.save(numbers, {**key, "last": number.sequence})
 
 
 async def has_notice(tx: Transaction, kind: str, about_id: str, event_id: str, digest: str) -> bool:
-    """True if there is a notice about this event.
+    """Check whether a notice has already been created for this event.
 
-    The first release stored a ``digest`` of the event instead of its id. If such a notice is younger than the event, it is
-    about this one, else about an earlier event that said the same.
+    The first release stored a ``digest`` of the event instead of its id. A notice with a matching digest counts only if
+    it is newer than the event. Otherwise it belongs to an earlier event with the same content.
     """
     after = f"ntc{event_id[3:]}"  # ids sort by creation time
     values = {"event_id": event_id, "digest": digest, "after": after}
@@ -89,9 +90,10 @@ _ROSTER = select(
 
 
 async def roster_at_issue(tx: Transaction, named: Sequence[str] = ()) -> RosterAtIssue:
-    """The state of the roster for a notice that is issued now. ``named``: the members that it names.
+    """Return the state of the local copy of the member register, for a notice that is being issued now.
 
-    A roster that is being rebuilt counts as empty, because members can be missing in it.
+    ``named`` lists the notice's named addressees, which are checked for membership. A copy that is being rebuilt is
+    reported as empty, because members may be missing from it.
     """
     row = await tx.row(_ROSTER, named=list(named))
     if row is None or not row.is_whole:
@@ -102,7 +104,10 @@ async def roster_at_issue(tx: Transaction, named: Sequence[str] = ()) -> RosterA
 
 
 async def names_of(db: Reader, ids: Sequence[str]) -> dict[str, dict[str, str]]:
-    """The last names of these units, by id. The id itself is the name of a unit that never was a member."""
+    """Return the latest legal names of the given units, keyed by id.
+
+    For a unit that was never a member, the id is used as the name.
+    """
     unknown = {id: {"legal_name_zh": id, "legal_name_en": id} for id in ids}
     rows = await db.rows(
         """
@@ -118,7 +123,7 @@ async def names_of(db: Reader, ids: Sequence[str]) -> dict[str, dict[str, str]]:
 
 
 async def add_notice(tx: Transaction, notice: Notice) -> None:
-    """Insert a notice and its named members."""
+    """Insert a notice and its individually named addressees."""
     audience = notice.audience
     row = to_row(
         notices, notice, audience=audience.kind, sector=audience.sector, role=audience.role
@@ -132,13 +137,16 @@ _NOTICE = select(notices).where(notices.c.id == bindparam("id"))
 
 
 async def read_notice(db: Reader, notice_id: str) -> Notice:
-    """One notice, without its named members."""
+    """Return a notice, without loading its individually named addressees."""
     row = await db.one(_NOTICE, id=notice_id)
     return from_row(Notice, row, audience=Audience(row.audience, row.sector, role=row.role))
 
 
 async def digest_of_text(db: Reader, notice_id: str) -> str:
-    """A value that changes when the text of a notice is blocked, or its deadline moves."""
+    """Return a hash of a notice's body and deadline, for use in cache keys.
+
+    The hash changes when the text is blocked or the deadline is moved.
+    """
     return str(
         await db.value(
             "SELECT md5(concat(body, acknowledge_by)) FROM notices WHERE id = :id", id=notice_id
@@ -157,15 +165,15 @@ _LOCK_READING = (
 
 
 async def lock_reading(tx: Transaction, notice_id: str, member_id: str) -> NoticeReading:
-    """What a member or an officer has done with a notice, locked. Creates the row if there is none."""
+    """Lock and return a member's or officer's read and acknowledgement state for a notice, creating it if needed."""
     return NoticeReading(*await tx.one(_LOCK_READING, notice_id=notice_id, member_id=member_id))
 
 
 async def save_reading(tx: Transaction, reading: NoticeReading) -> None:
-    """Update what a member has done with a notice."""
+    """Save a member's or officer's read and acknowledgement state for a notice."""
     await tx.save(notice_readings, to_row(notice_readings, reading))
 
 
 def reading_from(row: Any) -> NoticeReading:
-    """What a member has done with a notice, from a row of the inbox query."""
+    """Extract a notice's read and acknowledgement state from a row of the inbox query."""
     return NoticeReading(row.id, row.member_id, row.read_at, acknowledged_at=row.acknowledged_at)
