@@ -1,4 +1,4 @@
-"""Handlers for the events of other services."""
+"""Handlers for the events that the cases service consumes."""
 
 from collections.abc import Sequence
 
@@ -41,12 +41,16 @@ log = get_logger(__name__)
 async def when_identified(
     tx: Transaction, events: Sequence[MemberAcceded | MemberParticularsChanged]
 ) -> None:
-    """Store the identifiers of members."""
+    """Store the members' identifiers (such as credit codes) from accession and change-of-details events."""
     await keep_identifiers(tx, {(event.member_id, event.identifier) for event in events})
 
 
 async def when_register_changed(tx: Transaction, changes: Sequence[RegisterChange]) -> None:
-    """Update the roster, and act on the endings, reversals and mandates that it did not have. A rebuild repeats all changes."""
+    """Update the local copy of the member register, and apply new changes to the affected matters.
+
+    Terminations and their reversals update the unit's matters, and new mandates trigger conflict-of-interest alerts.
+    Changes that the copy already had are skipped, because a rebuild replays all changes.
+    """
     known = await highest_version(tx)
     news = [c for c in await enter_changes(tx, changes) if c.register_version > known]
     for change in news:
@@ -56,22 +60,32 @@ async def when_register_changed(tx: Transaction, changes: Sequence[RegisterChang
 
 
 async def when_cancellation_moot(tx: Transaction, event: MemberCancellationMoot) -> None:
-    """Record that the unit had left before its cancellation took effect (Art. 23)."""
+    """Record in the violation case that the unit had already left before its membership cancellation took effect
+    (Art. 23).
+    """
     await enter_effect(tx, event.case_id, Effect("moot", ended_by=event.ended_by.value))
 
 
 async def when_cancellation_counted(tx: Transaction, event: MemberCancellationCounted) -> None:
-    """Record that a cancellation has taken the place of an annulled one (Art. 23)."""
+    """Record in the violation case that its membership cancellation takes effect in place of an annulled one
+    (Art. 23).
+    """
     await enter_effect(tx, event.case_id, Effect("ended", effective_on=event.effective_on))
 
 
 async def when_convention_promulgated(tx: Transaction, event: ConventionPromulgated) -> None:
-    """Store a version of the convention. Conduct is judged by the wording in force at the time (Art. 22)."""
+    """Store a newly promulgated version of the convention.
+
+    Conduct is judged by the wording that was in force at the time (Art. 22).
+    """
     await save_version_copy(tx, Version(event.version, event.in_force_on, event.changed))
 
 
 async def when_convention_described(tx: Transaction, event: ConventionDescribed) -> None:
-    """Store a version with its repeals. Nobody can infringe a provision after its repeal (Art. 22)."""
+    """Store a version of the convention together with the provisions that it repeals.
+
+    A provision cannot be infringed after its repeal (Art. 22).
+    """
     await save_version_copy(
         tx, Version(event.version, event.in_force_on, event.changed, event.repealed)
     )

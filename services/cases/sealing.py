@@ -1,7 +1,8 @@
-"""Encryption of oversight reports for the supervising authority, decryption of its answers, and signed receipts (Art. 24).
+"""Cryptography for oversight reports: encrypting reports, decrypting the authority's answers, signing receipts
+(Art. 24).
 
-The cipher is HPKE (RFC 9180) with X25519, HKDF-SHA256 and AES-256-GCM. The authority runs ``deploy/oversight.py`` on its own
-machine. This service never has its private key.
+The cipher is HPKE (RFC 9180) with X25519, HKDF-SHA256 and AES-256-GCM. The supervising authority runs
+``deploy/oversight.py`` on its own machine. This service never has the authority's private key.
 """
 
 import base64
@@ -31,9 +32,10 @@ _STEP, _OVERHEAD = 4096, 48
 
 @dataclass(frozen=True, slots=True)
 class SealedReport:
-    """An encrypted report that only the authority can open.
+    """An encrypted oversight report that only the supervising authority can decrypt.
 
-    ``thread``: the id under which its answers are stored. ``reply_key``: the reporter's public key, for encrypting answers.
+    ``thread`` is the id under which the authority's answers are stored. ``reply_key`` is the reporter's public key,
+    which is used to encrypt those answers.
     """
 
     sealed: bytes
@@ -42,15 +44,17 @@ class SealedReport:
 
 
 class Sealer:
-    """Encrypts reports and signs receipts with the first key of each setting. The others are former ones.
+    """Encrypts oversight reports, decrypts the authority's answers and signs receipts.
 
-    A random key replaces an empty setting. With a random authority key, reports cannot be opened.
+    Each setting is a list of keys. The first key is current, and the others are previous keys. An empty setting is
+    replaced by a random key; reports encrypted with a random authority key can never be decrypted.
 
-    ``authority_keys``, ``receipt_keys``: the public keys, the present one first. ``authority_key``: None unless one is set.
+    ``authority_keys`` and ``receipt_keys`` hold the public keys, current key first. ``authority_key`` is the
+    authority's current key, or None if none is configured.
     """
 
     def __init__(self, authority_keys: str, receipt_keys: str) -> None:
-        """Raises ValueError."""
+        """Load the keys from the two settings. Raises ``ValueError`` if a key is malformed."""
         self._authorities = [
             X25519PublicKey.from_public_bytes(key) for key in _keys_or_random(authority_keys)
         ]
@@ -63,9 +67,9 @@ class Sealer:
         self.receipt_keys = [key.public_key().public_bytes_raw().hex() for key in signers]
 
     def seal(self, content: Mapping[str, Any], code: str) -> SealedReport:
-        """Encrypt a report for the authority.
+        """Encrypt an oversight report for the supervising authority.
 
-        The encryption binds the report to its reply key, so that a changed reply key cannot redirect the answers.
+        The ciphertext is bound to the reply key, so that the answers cannot be redirected by changing that key.
         """
         plain = json.dumps(content, ensure_ascii=False).encode()
         padded = plain + b" " * (-len(plain) % _STEP)
@@ -74,10 +78,11 @@ class Sealer:
         return SealedReport(sealed, thread_of(code), reply_key)
 
     def open_answer(self, sealed: bytes, code: str, stored: Iterable[bytes] = ()) -> str | None:
-        """The text of an answer. None if the authority did not seal it for this code.
+        """Decrypt the authority's answer and return its text, or None if the authority did not encrypt it for this
+        ``code``.
 
-        ``stored``: the authority's keys that are stored with the reports. They count only while none is set: otherwise
-        somebody who can write to the database could answer in the authority's name.
+        ``stored`` holds the authority keys that were saved with the reports. They are used only if no key is
+        configured; otherwise anyone with write access to the database could forge an answer from the authority.
         """
         key = _reply_key(code)
         of_reports = map(X25519PublicKey.from_public_bytes, stored)
@@ -89,7 +94,7 @@ class Sealer:
         return None
 
     def receipt(self, sealed: bytes, hour: datetime) -> dict[str, str]:
-        """A signed proof that ``sealed`` was delivered in this hour."""
+        """Return a signed receipt proving that the encrypted report ``sealed`` was delivered during ``hour``."""
         signed = {
             "sha256": hashlib.sha256(sealed).hexdigest(),
             "hour": f"{hour:%Y-%m-%dT%H:%M:%SZ}",
@@ -99,17 +104,20 @@ class Sealer:
 
 
 def new_code() -> str:
-    """A new random code for a reporter: 136 bits, 28 characters."""
+    """Generate the secret code with which a reporter reads the authority's answers: 136 random bits, 28 characters."""
     return base64.b32encode(secrets.token_bytes(_CODE_BYTES)).decode().rstrip("=")
 
 
 def thread_of(code: str) -> str:
-    """The id under which the answers for ``code`` are stored. It does not reveal the code."""
+    """Derive the thread id, under which a reporter's messages are stored, from their secret ``code``.
+
+    The id does not reveal the code.
+    """
     return _derived(code, b"thread").hex()
 
 
 def is_padded(sealed: bytes) -> bool:
-    """True if the text was padded to a multiple of 4 KiB before it was sealed."""
+    """Check whether the plaintext was padded to a multiple of 4 KiB before encryption."""
     return len(sealed) % _STEP == _OVERHEAD
 
 

@@ -1,4 +1,4 @@
-"""Disputes between members: consultation, mediation, settlement (Art. 21)."""
+"""Use cases for disputes between members: consultation, mediation and settlement (Art. 21)."""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -46,9 +46,10 @@ async def file_dispute(
     content: Content[ActionInput],
     follows: str | None,
 ) -> Matter:
-    """Open a dispute between the caller's unit and ``others``. All of them must be members now.
+    """Open a dispute between the caller's unit and the units in ``others``. All of them must be current members.
 
-    ``follows``: an earlier dispute whose settlement was broken. The caller must be able to see it.
+    ``follows`` is the id of an earlier dispute whose settlement was breached. The caller must be able to see that
+    dispute.
     """
     units = [member_of(actor), *others]
     if len(units) < 2 or len(set(units)) < len(units):
@@ -67,7 +68,10 @@ async def file_dispute(
 async def accept_offer(
     tx: Transaction, dispute_id: str, actor: Actor, offer: int, text: str | None = None
 ) -> Matter:
-    """Accept an offer. The last acceptance settles the dispute, as a whole or in part. Raises ActsForBothSides."""
+    """Accept a settlement offer. Once all addressees have accepted, the dispute is fully or partly settled.
+
+    Raises ``ActsForBothSides`` if the caller also acted for another party and ``text`` gives no explanation.
+    """
     content = Content(payload=Acceptance(offer))
     matter = await enter(tx, dispute_id, Action.ACCEPTANCE, actor, replace(content, text=text))
     check_accepts_for_one_side(matter, subject_of(actor), member_of(actor), text)
@@ -79,7 +83,7 @@ async def accept_offer(
 
 
 async def consent_to_mediation(tx: Transaction, dispute_id: str, actor: Actor) -> Matter:
-    """Consent to mediation. Mediation begins when every party has consented."""
+    """Record a party's consent to mediation, and begin the mediation if every party has consented."""
     matter = await enter(tx, dispute_id, Action.MEDIATION_CONSENT, actor)
     return await _begin_mediation_if_agreed(tx, matter)
 
@@ -94,9 +98,10 @@ async def _begin_mediation_if_agreed(tx: Transaction, matter: Matter) -> Matter:
 async def take_mediation(
     tx: Transaction, dispute_id: str, actor: Actor, content: Content[TakingMediation]
 ) -> Matter:
-    """Assign the calling mediator, who declares to have no conflict of interest.
+    """Assign the caller as the dispute's mediator, on their declaration that they have no conflict of interest.
 
-    Other mediators can then no longer see the dispute. One for whom a stand-in was sought is replaced.
+    The dispute is then hidden from other mediators. If a stand-in was requested for the current mediator, the caller
+    replaces that mediator.
     """
     matter, subject = await lock_matter(tx, dispute_id, actor), subject_of(actor)
     is_free = may_mediate(matter, subject)
@@ -112,7 +117,7 @@ async def take_mediation(
 
 
 async def challenge_mediator(tx: Transaction, dispute_id: str, actor: Actor) -> Matter:
-    """Remove the mediator at the request of a party. Another mediator can then take the dispute."""
+    """Remove the mediator at a party's request, so that another mediator can take the dispute."""
     matter = await enter(tx, dispute_id, Action.CHALLENGE, actor)
     for mediator in matter.holders_of(Capacity.MEDIATOR):
         matter = await leave(tx, matter, mediator)
@@ -123,13 +128,16 @@ async def challenge_mediator(tx: Transaction, dispute_id: str, actor: Actor) -> 
 async def withdraw_from_dispute(
     tx: Transaction, dispute_id: str, actor: Actor, content: Content[ActionInput]
 ) -> Matter:
-    """Let a party leave. It can still see the earlier entries. The dispute ends if only one party remains."""
+    """Withdraw the caller's unit from a dispute, which ends if only one party remains.
+
+    The unit can still see the earlier docket entries.
+    """
     matter = await enter(tx, dispute_id, Action.WITHDRAWAL, actor, content)
     return await without_party(tx, matter, member_of(actor))
 
 
 async def without_party(tx: Transaction, matter: Matter, unit: str) -> Matter:
-    """Remove a party from a dispute. The dispute ends if only one party remains."""
+    """Remove a party from a dispute, and end the dispute if only one party remains."""
     matter = await leave(tx, matter, unit)
     if len(matter.holders_of(Capacity.PARTY)) < 2:
         return await enter_by_service(tx, matter, Action.ENDING)

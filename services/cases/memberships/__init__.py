@@ -1,1 +1,1 @@
-"""What the end of a membership, or its reversal, means for the unit's matters."""
+"""Effects of a membership termination, or its reversal, on the unit's matters."""

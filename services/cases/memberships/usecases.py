@@ -1,4 +1,4 @@
-"""Applies the end of a membership, or its reversal, to the unit's matters (Art. 23, 28)."""
+"""Use cases that apply a membership termination, or its reversal, to the unit's matters (Art. 23, 28)."""
 
 from services.cases.docket.domain.acts import Effect
 from services.cases.overview.usecases import enter_effect, hand_back, replace_by_successor
@@ -14,10 +14,10 @@ log = get_logger(__name__)
 
 
 async def follow_membership(tx: Transaction, change: RegisterChange) -> None:
-    """Apply ``change`` if it is an ending or a reversal.
+    """Apply a member register change to the unit's matters, if it is a termination or the reversal of one.
 
-    If a matter refuses it, the roster must still get it, because later changes depend on it. So it becomes an event of its own,
-    which operators can retry.
+    If a matter rejects the change, the local copy of the register must still be updated, because later changes depend
+    on it. The failure is therefore published as a separate event that operators can retry.
     """
     if (event := _effect_on_matters(change)) is None:
         return
@@ -30,7 +30,10 @@ async def follow_membership(tx: Transaction, change: RegisterChange) -> None:
 
 
 def _effect_on_matters(change: RegisterChange) -> RegisterChangeRefused | None:
-    """An ending or its reversal, as the event that is published if it cannot be applied."""
+    """Describe a termination or its reversal as the event to publish if it cannot be applied to the unit's matters.
+
+    Return None for any other register change.
+    """
     if isinstance(change, MemberEnded):
         case_id, successor = change.ground_case_id, change.successor_member_id
     elif isinstance(change, MemberAcceded) and change.basis is AccessionBasis.REINSTATED:
@@ -48,9 +51,11 @@ def _effect_on_matters(change: RegisterChange) -> RegisterChangeRefused | None:
 
 
 async def apply_to_matters(tx: Transaction, event: RegisterChangeRefused) -> None:
-    """Record that a cancellation took effect (Art. 23). After a merger, put the successor in the unit's place (Art. 28).
+    """Update a unit's matters after its membership was terminated or reinstated.
 
-    After a reversal, the unit answers in its cases again.
+    - After a cancellation, record in the violation case that it took effect (Art. 23).
+    - After a merger, replace the unit with its successor (Art. 28).
+    - After a reversal, make the unit the respondent in its cases again.
     """
     if event.change == "reversal":
         await hand_back(tx, event.member_id, event.effective_on)

@@ -1,4 +1,7 @@
-"""``/v1/workloads`` and ``/v1/recusals``. Colleagues see a workload so that they can take it over; recusals are private."""
+"""Routes under ``/v1/workloads`` and ``/v1/recusals``.
+
+An officer's workload is visible to colleagues so that they can take it over. Recusals are private.
+"""
 
 from collections.abc import Iterator
 from datetime import date
@@ -25,7 +28,10 @@ from shared.http.views import View
 from shared.kernel.actor import Actor, Role, Subject, subject_of
 
 SEEKERS = (Role.SECRETARY, Role.REGISTRAR)
-"""Who can look for stand-ins. A mediator cannot: it would show the parties of colleagues to this very person."""
+"""The roles that may request stand-ins for a mediator.
+
+Mediators are excluded, because they could use a request to see the parties of a colleague's mediations.
+"""
 
 COLLEAGUES = role(*SEEKERS, Role.CASE_OFFICER, Role.MEDIATOR)
 OfficerId = Annotated[str, id_path("ofc")]
@@ -36,41 +42,54 @@ router = APIRouter(
 
 
 class TakenOnOut(View):
-    """A matter, and the capacity that the colleague has in it."""
+    """A matter assigned to a colleague, with the colleague's capacity (role) in it."""
 
     matter: MatterOut
     capacity: Capacity
-    can_take_over: Annotated[bool, Field(description="Whether you can, by its `assignment`.")]
+    can_take_over: Annotated[
+        bool,
+        Field(description="Whether you can take over the matter through its `assignment` route."),
+    ]
 
 
 class WorkloadOut(View):
-    """What one person has taken on. Reports, inspections and circulars belong to all who have the role."""
+    """The violation cases and mediations assigned to one officer.
+
+    Reports, inspections and circulars are not listed, because they are shared by everyone with the relevant role.
+    """
 
     taken_on: Annotated[
-        list[TakenOnOut], Field(description="The open cases and mediations that you can see.")
+        list[TakenOnOut],
+        Field(description="The officer's open cases and mediations that are visible to you."),
     ]
     mediations_due_on: Annotated[
         list[date] | None,
-        Field(description="For secretaries, registrars and mediators: each mediation's last day."),
+        Field(
+            description="The deadline of each of the officer's mediations. Shown only to secretaries, registrars and mediators."
+        ),
     ]
     allowed_actions: list[Literal["stand-in-search"]]
     mediations_with_conflict: Annotated[
         int | None,
         Field(
-            description="The number of mediations in which a party has appointed this person. Not for registrars: they can read mandates, and would learn the party."
+            description="The number of mediations in which a party has appointed this officer as its representative. Hidden from registrars, who could identify the party from the mandates that they can read."
         ),
     ] = None
 
 
-@router.get("/{officer_id}", dependencies=[Depends(COLLEAGUES)], summary="A colleague's matters")
+@router.get(
+    "/{officer_id}", dependencies=[Depends(COLLEAGUES)], summary="Get an officer's workload"
+)
 async def read_workload(officer_id: OfficerId, ctx: CurrentContext) -> WorkloadOut:
-    """`officer_id` is from `GET /v1/officers`."""
+    """Returns the open violation cases and mediations assigned to an officer. Get the `officer_id` from
+    `GET /v1/officers`.
+    """
     actor, person = ctx.actor, await get_subject(ctx.db, officer_id)
     taken_on = list[TakenOnOut]()
     for procedure, needed in ((VIOLATION_CASE, Role.CASE_OFFICER), (DISPUTE, Role.MEDIATOR)):
         for row in await matters_of(ctx.db, person, procedure, actor) if actor.has(needed) else ():
             taken_on += _shown(row, procedure, person, actor, ctx.url)
-    # A recusal hides none of these days. One that vanished would show who the party is.
+    # Recusals do not filter these dates, because a date that disappeared would reveal the party.
     mediations = await mediations_of(ctx.db, person)
     can_seek = actor.has(*SEEKERS) and not all(one.is_sought for one in mediations)
     sees_days = actor.has(*SEEKERS, Role.MEDIATOR)
@@ -88,12 +107,14 @@ async def read_workload(officer_id: OfficerId, ctx: CurrentContext) -> WorkloadO
     "/{officer_id}/stand-in-search",
     status_code=204,
     dependencies=[Depends(role(*SEEKERS, seen_by=COLLEAGUES))],
-    summary="Look for stand-ins for a mediator",
+    summary="Request stand-ins for a mediator",
 )
 async def seek_stand_in(officer_id: OfficerId, ctx: CurrentContext) -> None:
-    """The other mediators see the parties of this person's mediations, and can take each over by its `assignment`.
+    """Offers this mediator's mediations to the other mediators, who can then see the parties and take over each dispute
+    through its `assignment` route.
 
-    The person is told, stays the mediator until then, and can end the search by taking the mediation on again.
+    The mediator is notified and stays assigned until replaced. They can cancel the request by assigning themselves to
+    the mediation again.
     """
     await seek_stand_ins(ctx.tx, await get_subject(ctx.tx, officer_id))
 
@@ -122,22 +143,29 @@ recusals_router = APIRouter(
 
 @recusals_router.get("", summary="List your recusals")
 async def list_recusals(ctx: CurrentContext, pager: CurrentPager) -> Page[RecusalOut]:
-    """The units whose files are hidden from you. Challenges by respondents are not listed, as they would reveal the file."""
+    """Lists your recusals from units, which hide those units' matters from you. Recusals caused by a respondent's
+    challenge are omitted, because they would reveal the case.
+    """
     return await pager.page(ctx.db, OWN, RecusalOut.of, subject=ctx.actor.subject)
 
 
 @recusals_router.post("", status_code=201, summary="Declare a conflict of interest")
 async def declare_recusal(body: DeclareConflict, ctx: CurrentContext) -> RecusalOut:
-    """All files that involve this unit are hidden from you. If you chose the wrong unit, take the declaration back."""
+    """Declares a conflict of interest with a unit. All case files that involve the unit are then hidden from you. If
+    you chose the wrong unit, withdraw the declaration.
+    """
     return RecusalOut.of(await declare_conflict(ctx.tx, ctx.actor, body.unit, body.reason))
 
 
-@recusals_router.post("/{id}/withdrawal", status_code=204, summary="Take back a declaration")
+@recusals_router.post(
+    "/{id}/withdrawal", status_code=204, summary="Withdraw a conflict-of-interest declaration"
+)
 async def take_back_recusal(
     id: Annotated[str, id_path("rec")], body: TakeConflictBack, ctx: CurrentContext
 ) -> None:
-    """Use it if you declared a conflict with the wrong unit. You then handle its cases again, unless a colleague has taken over.
+    """Withdraws a declaration that named the wrong unit. You are reassigned to the unit's cases, except those that a
+    colleague has taken over.
 
-    The list of your recusals keeps the reason. Other officers can read it in each case of this unit that you take on.
+    The reason remains in your list of recusals. Other officers can read it in every case of this unit that you take on.
     """
     await take_conflict_back(ctx.tx, ctx.actor, id, body.reason)

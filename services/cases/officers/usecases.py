@@ -1,7 +1,7 @@
-"""Conflicts of interest, stand-ins, and reassignment when an officer leaves (Art. 21, 22).
+"""Use cases for conflicts of interest, stand-ins, and reassignment when an officer leaves (Art. 21, 22).
 
-A person who mediates for a unit cannot see its reports and cases, and an officer of its case cannot see its disputes.
-A stand-in takes over a matter with its deadlines unchanged.
+A person who mediates for a unit cannot see its reports and violation cases, and an officer assigned to its case cannot
+see its disputes. Deadlines do not change when a stand-in takes over a matter.
 """
 
 from collections.abc import Sequence
@@ -58,9 +58,10 @@ from shared.kernel.terms import civil_day
 
 
 async def follow_officer(tx: Transaction, event: OfficerChanged) -> None:
-    """Update the copy. What the person can no longer do goes back to all officers of the role, with its last days.
+    """Update the local copy of an officer, and unassign them from the matters that they may no longer handle.
 
-    They hear of it also if nothing was open, so that the notice says nothing about files that are hidden from one of them.
+    Those matters return to all officers with the relevant role, with unchanged deadlines. The officers are notified
+    even if no matter was open, so that the notification reveals nothing about files that are hidden from one of them.
     """
     subject = Subject(event.subject_issuer, event.subject_sub)
     before = await copy_of(tx, subject)
@@ -82,7 +83,7 @@ async def follow_officer(tx: Transaction, event: OfficerChanged) -> None:
 
 
 def may_handle(matter_id: str, officer: OfficerCopy) -> bool:
-    """True if a person in the copy of the officers can work on the matter."""
+    """Check whether an officer has the role needed to handle the matter, or was appointed specifically for it."""
     return matter_id == officer.only_case or _role_for(matter_id) in (officer.roles or ())
 
 
@@ -91,7 +92,9 @@ def _role_for(matter_id: str) -> Role:
 
 
 async def call_outsiders(tx: Transaction) -> int:
-    """Write once to each person from outside for each step for which the case waits. Always returns 0."""
+    """E-mail external decision-makers whose violation case awaits their action, once per pending step. Always return
+    0.
+    """
     for named in await named_for_judging(tx):
         subject = Subject.parse(named.subject)
         actor = Actor(subject, only_case=named.only_case)
@@ -119,9 +122,9 @@ OTHER_SIDE = {
 
 
 async def declare_conflict(tx: Transaction, actor: Actor, unit: str, reason: str) -> Row[Any]:
-    """Hide every file that involves ``unit`` from the calling officer or mediator.
+    """Recuse the calling officer or mediator from every case file that involves ``unit``, and return the recusal.
 
-    Other mediators can then take over the person's mediations.
+    Other mediators can then take over the caller's mediations that involve the unit.
     """
     subject = subject_of(actor)
     recusal_id = await recuse_from_unit(tx, subject, unit, list(PROCEDURES), reason)
@@ -134,10 +137,10 @@ async def declare_conflict(tx: Transaction, actor: Actor, unit: str, reason: str
 
 
 async def take_conflict_back(tx: Transaction, actor: Actor, recusal_id: str, because: str) -> None:
-    """End a recusal from a unit that was named by mistake. Raises NotFound.
+    """Withdraw a conflict-of-interest declaration that named the wrong unit. Raises ``NotFound`` if there is none.
 
-    The person takes part again in the open matters in which nobody has taken over. The reason is kept, and other officers read
-    it when the person takes on a case of this unit.
+    The caller is reassigned to the open matters that no colleague has taken over. The reason is stored, and is shown to
+    other officers when the caller takes on a case of this unit.
     """
     subject = subject_of(actor)
     since = await take_back(tx, subject, recusal_id, because)
@@ -153,15 +156,19 @@ async def take_conflict_back(tx: Transaction, actor: Actor, recusal_id: str, bec
 
 
 async def check_represents_none(tx: Transaction, subject: Subject, matter_id: str) -> None:
-    """Raises RepresentsUnit. A declaration that there is no conflict of interest does not outweigh a mandate."""
+    """Raise ``RepresentsUnit`` if the person has represented a unit involved in the matter since it was opened.
+
+    This applies even if the person has declared that there is no conflict of interest.
+    """
     if await has_represented(tx, subject, matter_id):
         raise RepresentsUnit
 
 
 async def alert_to_mandates(tx: Transaction, representative_ids: Sequence[str]) -> None:
-    """Tell an officer whom a unit of their matter has appointed, and the colleagues.
+    """Notify an officer and their colleagues when a unit in one of the officer's matters appoints them as a
+    representative.
 
-    Nobody is removed: a unit can appoint anybody, and could otherwise evict every officer.
+    The officer stays assigned. A unit can appoint anyone, and could otherwise force every officer off its matter.
     """
     for matter_id, holder in await conflicts_by(tx, representative_ids):
         is_dispute = procedure_of(matter_id) is DISPUTE
@@ -172,10 +179,10 @@ async def alert_to_mandates(tx: Transaction, representative_ids: Sequence[str]) 
 async def separate_sides(
     tx: Transaction, subject: Subject, procedure: Procedure, units: list[str]
 ) -> None:
-    """Keep mediation and enforcement apart after an assignment.
+    """Recuse a newly assigned person so that they cannot both mediate for ``units`` and handle their violation cases.
 
-    ``procedure``: the kind of matter to which the person is assigned. Matters of the other side that involve ``units`` are
-    hidden.
+    ``procedure`` is the kind of matter to which the person was assigned. A mediator loses access to the units' reports,
+    violation cases and assessments, and a case officer loses access to their disputes.
     """
     kinds = [other.prefix for other in OTHER_SIDE[procedure]]
     for unit in units:
@@ -186,7 +193,7 @@ T = TypeVar("T", bound=Takeover)
 
 
 def naming_both(content: Content[T], matter: Matter, capacity: Capacity, by: Subject) -> Content[T]:
-    """The content of an assignment, with the two persons if it replaces a colleague."""
+    """Return an assignment's docket content, with the previous and the new officer added if it replaces a colleague."""
     for former in map(Subject.parse, matter.holders_of(capacity)):
         if former != by:
             payload = replace(content.payload, taken_over_from=former, taken_over_by=by)
@@ -195,7 +202,11 @@ def naming_both(content: Content[T], matter: Matter, capacity: Capacity, by: Sub
 
 
 async def step_in(tx: Transaction, matter: Matter, capacity: Capacity, person: Subject) -> Matter:
-    """Give ``capacity`` to a person, who may have had it before. Who loses it is told. Raises HasAnotherCapacity."""
+    """Assign a person to a matter in the given ``capacity``, replacing and notifying the previous holder.
+
+    The person may have held the same capacity before. Raises ``HasAnotherCapacity`` if they have or had a different
+    one.
+    """
     for holder in matter.holders_of(capacity):
         if holder != str(person):
             matter = await leave(tx, matter, holder)
@@ -207,9 +218,10 @@ async def step_in(tx: Transaction, matter: Matter, capacity: Capacity, person: S
 
 
 async def seek_stand_ins(tx: Transaction, mediator: Subject) -> None:
-    """Show a person's mediations to all mediators, as far as they see one that nobody has taken on.
+    """Offer a mediator's mediations to all other mediators, who then see as much as they do of an unassigned mediation.
 
-    They need the names of the parties to declare that they have no conflict. The person stays until one of them takes over.
+    They need the parties' names in order to declare that they have no conflict of interest. The mediator stays assigned
+    until one of them takes over.
     """
     for row in await mediations_of(tx, mediator):
         matter = await lock_matter(tx, row.id)
@@ -217,7 +229,7 @@ async def seek_stand_ins(tx: Transaction, mediator: Subject) -> None:
         is_shown = matter.holders_of(Capacity.MEDIATOR_POOL)
         if matter.status is DisputeStatus.MEDIATION and is_own and not is_shown:
             matter = await join(tx, matter, POOL, Capacity.MEDIATOR_POOL)
-            await save_matter(tx, matter)  # so that it is news in the morning
+            await save_matter(tx, matter)  # so that the morning reminder treats it as new
             await _tell(tx, mediator, matter, stand_in="sought")
 
 

@@ -1,6 +1,8 @@
-"""``/v1/oversight-reports``: complaints about the organ. Only the supervising authority can read them (Art. 24).
+"""Routes for oversight reports: complaints about the association that only the supervising authority can read
+(Art. 24).
 
-These routes write no logs, metrics or idempotency keys (``Service.unrecorded``). The routes for reporters ignore tokens.
+These routes write no logs, metrics or idempotency keys (see ``Service.unrecorded``). The routes for reporters ignore
+access tokens.
 """
 
 import base64
@@ -43,12 +45,17 @@ router = APIRouter(
 )
 
 
-@router.get("/key", dependencies=[Depends(PUBLIC_ACCESS)], summary="Read the public keys")
+@router.get(
+    "/key",
+    dependencies=[Depends(PUBLIC_ACCESS)],
+    summary="Get the public keys for oversight reports",
+)
 @declares(NoAuthorityKey)
 async def read_oversight_keys(ctx: CurrentContext) -> OversightKeysOut:
-    """The authority also publishes its key. Compare the two before you send a report.
+    """Returns the supervising authority's encryption key and the keys that verify receipts. The authority also
+    publishes its key itself; compare the two before you send a report.
 
-    While the authority's key is not set up, this call and new reports are refused with status 409.
+    Until the authority's key is configured, this request and new reports are rejected with status 409.
     """
     sealer = _sealer_for_reports(ctx)
     return OversightKeysOut(
@@ -59,18 +66,23 @@ async def read_oversight_keys(ctx: CurrentContext) -> OversightKeysOut:
 
 
 @router.post(
-    "", dependencies=[Depends(PUBLIC_ACCESS)], status_code=201, summary="Complain about the organ"
+    "",
+    dependencies=[Depends(PUBLIC_ACCESS)],
+    status_code=201,
+    summary="File a complaint about the association",
 )
 @declares(NoAuthorityKey, NotFound, NotPadded)
 async def file_oversight_report(body: FileOversightReport, ctx: CurrentContext) -> FiledOut:
-    """Only the supervising authority can read the report. The service stores the hour, but not who sent it.
+    """Stores an encrypted oversight report that only the supervising authority can read. The service records the hour
+    of arrival, but not the sender.
 
-    To seal the report yourself, use HPKE (RFC 9180: X25519, HKDF-SHA256, AES-256-GCM) with the info `gongyue oversight`
-    followed by the 32 bytes of `reply_key`. The text is JSON with `text`, `member` and `attachments`, padded with spaces to
-    a multiple of 4,096 bytes.
+    To encrypt the report yourself, use HPKE (RFC 9180: X25519, HKDF-SHA256, AES-256-GCM) with the info
+    `gongyue oversight` followed by the 32 bytes of `reply_key`. The plaintext is JSON with `text`, `member` and
+    `attachments`, padded with spaces to a multiple of 4,096 bytes.
 
-    To read answers with a code of 28 characters (A to Z, 2 to 7), derive `thread` and the private reply key from the code:
-    HKDF-SHA256 without salt, 32 bytes, with the info `gongyue oversight thread` or `gongyue oversight reply`.
+    To be able to read the answers with a 28-character code (A to Z, 2 to 7), derive `thread` and the private reply key
+    from that code: HKDF-SHA256 without salt, 32 bytes, with the info `gongyue oversight thread` or
+    `gongyue oversight reply`.
     """
     code, receipt = await usecases.file_oversight_report(
         ctx.tx, _sealer_for_reports(ctx), body.content(), body.code
@@ -79,31 +91,45 @@ async def file_oversight_report(body: FileOversightReport, ctx: CurrentContext) 
 
 
 @router.post(
-    "/follow-up", dependencies=[Depends(PUBLIC_ACCESS)], summary="Read the authority's answers"
+    "/follow-up",
+    dependencies=[Depends(PUBLIC_ACCESS)],
+    summary="Get the authority's answers to a complaint",
 )
 @declares(NotFound)
 async def read_oversight_answers(body: FollowUp, ctx: CurrentContext) -> Page[AnswerOut]:
-    """All answers, on one page. An empty page means that the report was delivered and has no answer yet."""
+    """Returns all of the supervising authority's answers to the oversight report with this code, on a single page. An
+    empty page means that the report was delivered but has not been answered yet.
+    """
     answers = await usecases.read_answers(ctx.tx, ctx.settings.sealer, body.code)
     return Page(items=[AnswerOut(hour=hour, text=text) for hour, text in answers], next_cursor=None)
 
 
-@router.get("", dependencies=[Depends(AUTHORITY)], summary="List the sealed reports")
+@router.get(
+    "", dependencies=[Depends(AUTHORITY)], summary="List encrypted complaints about the association"
+)
 async def list_oversight_reports(
     ctx: CurrentContext,
     pager: CurrentPager,
     answered: Annotated[
-        bool | None, Query(description="`false`: only those that wait for an answer.")
+        bool | None,
+        Query(
+            description="Filter by whether the report has been answered. `false` lists only unanswered reports."
+        ),
     ] = None,
 ) -> Page[OversightReportOut]:
-    """Latest hour first, at most ten per page, because reports can be large."""
+    """Lists the encrypted oversight reports for the supervising authority, most recent hour first. A page holds at most
+    ten, because reports can be large.
+    """
     return await pager.page(
         ctx.db, reports_by_answer(answered), OversightReportOut.of, most=MOST_ON_A_PAGE
     )
 
 
 @router.post(
-    "/{id}/answer", dependencies=[Depends(AUTHORITY)], status_code=204, summary="Answer a report"
+    "/{id}/answer",
+    dependencies=[Depends(AUTHORITY)],
+    status_code=204,
+    summary="Answer a complaint about the association",
 )
 @declares(NotPadded)
 async def answer_oversight_report(
@@ -111,12 +137,17 @@ async def answer_oversight_report(
     body: AnswerOversightReport,
     ctx: CurrentContext,
 ) -> None:
-    """`gongyue oversight answer` creates the body. The reporter reads the answer with the code."""
+    """Stores the supervising authority's encrypted answer to an oversight report. Create the request body with
+    `gongyue oversight answer`. The reporter reads the answer with their code.
+    """
     await usecases.answer_oversight_report(ctx.tx, id, base64.b64decode(body.sealed))
 
 
 def _sealer_for_reports(ctx: CurrentContext) -> Sealer:
-    """Raises NoAuthorityKey. Clients that seal a report themselves must not get the random key either."""
+    """Return the ``Sealer`` for new oversight reports, or raise ``NoAuthorityKey`` if reports are not accepted.
+
+    Clients that encrypt a report themselves must not receive the random fallback key either.
+    """
     if not ctx.settings.takes_oversight_reports(ctx.suite):
         raise NoAuthorityKey
     return ctx.settings.sealer

@@ -1,6 +1,6 @@
-"""Request bodies and responses for oversight reports.
+"""Request and response models for oversight reports.
 
-Keys and digests are hexadecimal digits. Sealed (encrypted) bytes are base64.
+Keys and digests are hex-encoded. Encrypted (sealed) bytes are base64-encoded.
 """
 
 import base64
@@ -33,7 +33,10 @@ _LOOK_ALIKES = str.maketrans("018", "OIB")
 
 
 def _as_issued(typed: object) -> object:
-    """A code in the form in which it was issued, from any spelling. What is no code stays as it is, and is refused."""
+    """Normalize a reporter's code as typed to the form in which it was issued.
+
+    Input that is not a valid code is returned unchanged, so that validation rejects it.
+    """
     if not isinstance(typed, str) or len(typed) > PROSE_LENGTH:
         return typed
     code = normalised(typed).translate(_LOOK_ALIKES)
@@ -41,22 +44,23 @@ def _as_issued(typed: object) -> object:
 
 
 class AttachmentIn(Body):
-    """A file that belongs to the report."""
+    """A file attached to an oversight report."""
 
     name: Line
     content: Base64
 
 
 class FileOversightReport(Body):
-    """Send either `text`, optionally with `member` and `attachments`, or only `sealed`, `thread` and `reply_key`.
+    """A complaint about the association, either as plain text or already encrypted.
 
-    To write again about the same matter, add the `code`, or use the same `thread` and `reply_key`.
+    Send either `text`, optionally with `member` and `attachments`, or only `sealed`, `thread` and `reply_key`. To
+    follow up on an earlier report, add its `code`, or use the same `thread` and `reply_key`.
     """
 
     model_config = sent({"text": "秘书处未回避。The secretariat did not recuse itself."})
 
     text: ProseToSeal = Field(default_factory=str)
-    member: Annotated[Line, Field(description="The name of your unit, optional.")] = Field(
+    member: Annotated[Line, Field(description="The name of your organization (optional).")] = Field(
         default_factory=str
     )
     attachments: list[AttachmentIn] = Field(default_factory=list, max_length=20)
@@ -64,25 +68,29 @@ class FileOversightReport(Body):
         str,
         StringConstraints(pattern=f"^({_CODE})?$"),
         BeforeValidator(_as_issued),
-        Field(description="To write again, the code of your earlier report."),
+        Field(description="The code of your earlier report, if this message follows up on it."),
     ] = Field(default_factory=str)
     sealed: Annotated[
-        Base64, Field(description="HPKE message: encapsulated key, then ciphertext.")
+        Base64,
+        Field(description="The HPKE message: the encapsulated key, followed by the ciphertext."),
     ] = Field(default_factory=str)
     thread: Hex = Field(default_factory=str)
     reply_key: Annotated[
-        Hex, Field(description="Your public X25519 key, which encrypts answers.")
+        Hex,
+        Field(
+            description="Your public X25519 key, which the authority uses to encrypt its answers."
+        ),
     ] = Field(default_factory=str)
 
     @model_validator(mode="after")
     def _check_form(self) -> Self:
         given = self.model_fields_set
         if given != _SEALED_BY_CLIENT and (given & _SEALED_BY_CLIENT or "text" not in given):
-            raise PydanticCustomError("two_forms", "Send either a text or a sealed report")
+            raise PydanticCustomError("two_forms", "Send either plain text or an encrypted report")
         return self
 
     def content(self) -> SealedReport | dict[str, Any]:
-        """The report as its author sealed it, or the content that the service must seal."""
+        """Return the report as encrypted by its author, or the plaintext content that the service must encrypt."""
         if self.text:
             return self.model_dump(exclude={*_SEALED_BY_CLIENT, "code"})
         sealed, reply_key = base64.b64decode(self.sealed), bytes.fromhex(self.reply_key)
@@ -90,7 +98,10 @@ class FileOversightReport(Body):
 
 
 class FollowUp(Body):
-    """The code that you received when you filed the report. Case, width, spaces and hyphens do not matter."""
+    """A request for the authority's answers, with the code that you received when you filed the oversight report.
+
+    Letter case, full-width or half-width forms, spaces and hyphens in the code make no difference.
+    """
 
     model_config = sent({"code": "A" * 28})
 
@@ -98,58 +109,71 @@ class FollowUp(Body):
 
 
 class AnswerOversightReport(Body):
-    """An answer, sealed with `gongyue oversight answer`."""
+    """The supervising authority's answer to an oversight report, encrypted with `gongyue oversight answer`."""
 
     sealed: Base64
 
 
 class OversightKeysOut(View):
-    """Public keys."""
+    """The public keys for encrypting oversight reports and verifying their receipts."""
 
-    authority_key: Annotated[str, Field(description="X25519. It encrypts reports.")]
-    receipt_key: Annotated[str, Field(description="Ed25519. It verifies receipts.")]
+    authority_key: Annotated[
+        str, Field(description="The supervising authority's X25519 key, used to encrypt reports.")
+    ]
+    receipt_key: Annotated[str, Field(description="The Ed25519 key that verifies receipts.")]
     former_receipt_keys: Annotated[
-        list[str], Field(description="They verify earlier receipts, the latest key first.")
+        list[str], Field(description="Previous keys, which verify earlier receipts. Newest first.")
     ]
 
 
 class ReceiptOut(View):
-    """Proof of delivery. `signature` signs the text `gongyue oversight {sha256} {hour}`."""
+    """Proof that an oversight report was delivered. `signature` is the signature of the text
+    `gongyue oversight {sha256} {hour}`.
+    """
 
-    sha256: Annotated[str, Field(description="The SHA-256 of the sealed bytes.")]
+    sha256: Annotated[str, Field(description="The SHA-256 hash of the encrypted report.")]
     hour: str
     signature: str
 
 
 class FiledOut(View):
-    """The code and the receipt are shown only once.
+    """The secret code and the receipt for a newly filed oversight report. They are shown only once.
 
-    Both prove that the report is yours. Show the receipt only to the authority, and the code to no one.
+    Both prove that the report is yours. Show the receipt only to the authority, and never share the code.
     """
 
-    code: Annotated[str | None, Field(description="Null if you have one already.")]
+    code: Annotated[
+        str | None,
+        Field(description="The code for reading the answers. Null if you already have one."),
+    ]
     receipt: ReceiptOut
 
 
 class OversightReportOut(View):
-    """A sealed report. To decrypt a page of reports, save it and run `gongyue oversight open`."""
+    """An encrypted oversight report. To decrypt a page of reports, save it and run `gongyue oversight open`."""
 
     id: str
     hour: datetime
-    thread: Annotated[str, Field(description="The same for all messages of one reporter.")]
+    thread: Annotated[
+        str, Field(description="The thread id, which is shared by all messages of one reporter.")
+    ]
     reply_key: str
     sealed: str
-    is_answered: Annotated[bool, Field(description="True if the authority has answered it.")]
+    is_answered: Annotated[
+        bool, Field(description="Whether the authority has answered the report.")
+    ]
 
     @classmethod
     def of(cls, row: Any) -> "OversightReportOut":
-        """The response for a row."""
         sealed = base64.b64encode(row.sealed).decode()
         return cls.from_row(row, reply_key=row.reply_key.hex(), sealed=sealed)
 
 
 class AnswerOut(View):
-    """An answer of the authority."""
+    """The supervising authority's decrypted answer to an oversight report."""
 
     hour: datetime
-    text: Annotated[str | None, Field(description="Null if it was not sealed for this code.")]
+    text: Annotated[
+        str | None,
+        Field(description="The text of the answer, or null if it was not encrypted for this code."),
+    ]

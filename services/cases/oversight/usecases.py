@@ -1,4 +1,6 @@
-"""Complaints about the association's organ. Only the supervising authority can read them (Art. 24)."""
+"""Use cases for oversight reports: complaints about the association that only its supervising authority can read
+(Art. 24).
+"""
 
 from collections.abc import Mapping
 from datetime import datetime
@@ -14,10 +16,11 @@ from shared.kernel.errors import NotFound
 async def file_oversight_report(
     tx: Transaction, sealer: Sealer, report: SealedReport | Mapping[str, Any], known_code: str
 ) -> tuple[str | None, dict[str, str]]:
-    """Store a report, and encrypt it first unless its author has done so. Raises NotPadded.
+    """Store an oversight report, first encrypting it unless its author already has.
 
-    ``known_code``: of the author's earlier report, to which this one belongs, or empty. Raises NotFound if there is none.
-    Returns the code for reading the answers (None if the author has it) and the receipt.
+    Return the code for reading the answers (None if the author already has one) and the receipt. ``known_code`` is the
+    code of an earlier report that this one follows up on, or empty. Raises ``NotFound`` if no report has that code, and
+    ``NotPadded`` if the author did not pad the text.
     """
     if isinstance(report, SealedReport):
         return None, sealer.receipt(report.sealed, await _store(tx, report, sealer.authority_key))
@@ -30,7 +33,9 @@ async def file_oversight_report(
 
 
 async def answer_oversight_report(tx: Transaction, report_id: str, sealed: bytes) -> None:
-    """Store a sealed answer of the authority. Raises NotFound and NotPadded."""
+    """Store the supervising authority's encrypted answer to an oversight report. Raises ``NotFound`` or
+    ``NotPadded``.
+    """
     report = await store.find_report(tx, report_id)
     if report is None:
         raise NotFound
@@ -41,7 +46,10 @@ async def answer_oversight_report(tx: Transaction, report_id: str, sealed: bytes
 async def read_answers(
     tx: Transaction, sealer: Sealer, code: str
 ) -> list[tuple[datetime, str | None]]:
-    """The hour and text of each answer to the report with this code. Raises NotFound if there is no such report."""
+    """Return the hour and the decrypted text of each answer to the oversight report with this code.
+
+    The text is None if the answer cannot be decrypted. Raises ``NotFound`` if there is no such report.
+    """
     messages = await store.messages_of(tx, thread_of(code))
     if not messages:
         raise NotFound

@@ -1,4 +1,4 @@
-"""The published result of a case (Art. 22), and statistics of results."""
+"""Rules for the published results of violation cases (Art. 22), and statistics on them."""
 
 import re
 from collections import Counter
@@ -18,13 +18,13 @@ NOT_AGREED = Publication(
         "This result shows the provisions and the measure. Its words wait for a second officer.",
     )
 )
-"""What members read until two officers stand by the words of a result."""
+"""The placeholder text that members see until a second officer has approved the text of a case result."""
 
 SUPERSEDED = ResultText(
     "本版已被此后的版本取代，其文字不再显示。",
     "A later edition has replaced this one, and its text is no longer shown.",
 )
-"""What other members read of an edition that named a unit, once the latest edition names none."""
+"""The text that other members see instead of an old edition that named a unit, if the latest edition names none."""
 
 FEWEST_SHOWN = 5
 MOST_OF_SUMMARY = 200
@@ -32,15 +32,17 @@ _SENTENCE = re.compile(r"[。！？\n]|[.!?](?=\s+[A-Z“\"]|\s*$)")
 
 
 def last_ruling(matter: Matter) -> Entry[Any]:
-    """The entry that the result of a decided case is about."""
+    """Return a decided case's latest ruling: the docket entry of its decision, discontinuance or reconsideration."""
     return next(entry for entry in reversed(matter.entries) if entry.action in RULINGS)
 
 
 def agreed_words(matter: Matter, reasons: str, *, has_four_eyes: bool) -> Addendum | None:
-    """What members may read after the latest entry, which has words for the result. None if these need a second officer.
+    """Return the result text that may be published after the latest submission, or None if a second officer must
+    approve it.
 
-    They need none without the two-person rule, if their author made the ruling, or if they are its ``reasons`` and nothing else.
-    A second officer agrees by entering the same words next. This includes what the first one said was left out.
+    No approval is needed if two-person approval is disabled, if the text's author also made the ruling, or if the text
+    is exactly the ruling's ``reasons``. A second officer approves by submitting the same text next, which also approves
+    the first officer's list of redactions.
     """
     ruling = last_ruling(matter)
     *earlier, latest = (
@@ -57,7 +59,7 @@ def agreed_words(matter: Matter, reasons: str, *, has_four_eyes: bool) -> Addend
 
 
 def instead_of_text(reasons: str) -> ResultText:
-    """What replaces a blocked text."""
+    """Return the notice that replaces the text of a blocked case result."""
     return ResultText(
         f"本处理结果的文字系误发，已被屏蔽。理由：{reasons}",
         f"The text of this result was published by mistake, and is blocked. Reason: {reasons}",
@@ -65,7 +67,7 @@ def instead_of_text(reasons: str) -> ResultText:
 
 
 def beginning_of(text: str) -> str:
-    """The first sentences of a result, for readers who do not know the case, if nobody has written a summary."""
+    """Return the first sentences of a result text, as a fallback summary when no officer has written one."""
     if len(text) <= MOST_OF_SUMMARY:
         return text
     ends = [match.end() for match in _SENTENCE.finditer(text, 0, MOST_OF_SUMMARY)]
@@ -74,7 +76,10 @@ def beginning_of(text: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Published:
-    """The data of a published result that statistics use. ``days``: from the opening of the case to the publication."""
+    """The fields of a published case result that are used for statistics.
+
+    ``days`` is the number of days from the opening of the case to the publication.
+    """
 
     year: int
     measure: str | None
@@ -87,13 +92,13 @@ class Published:
 def statistics(
     results: Sequence[Published], *, hide_small: bool
 ) -> Mapping[str, list[dict[str, Any]]]:
-    """Count results by outcome, by provision and by duration.
+    """Count case results by outcome, by provision and by duration.
 
-    ``hide_small``: leave out counts below five, because they could reveal what happened to a single unit.
+    If ``hide_small`` is True, counts below five are omitted, because they could reveal what happened to a single unit.
     """
     tables: dict[str, list[dict[str, Any]]] = {
         "outcomes": [{"year": r.year, "measure": r.measure} for r in results],
-        # Breaches are left out: their total would reveal the small counts of measures.
+        # Omit breaches, because their total would reveal the hidden small counts of measures.
         "without_breach": [
             {"year": r.year, "verdict": r.verdict} for r in results if r.verdict != "breach"
         ],

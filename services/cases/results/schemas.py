@@ -1,4 +1,4 @@
-"""Responses about closed cases, for members and the public, and the request to block a result."""
+"""Request and response models for published case results and their statistics."""
 
 from datetime import datetime
 from typing import Annotated, Literal
@@ -14,7 +14,10 @@ from shared.http.views import View, sent, shown
 from shared.kernel.provisions import PROVISION_ID_PATTERN
 
 _FORMS = (PROVISION_ID_PATTERN, r"^[a-z]{2,4}_[0-9a-z_]{1,30}$")
-"""The second one is what the first releases took for an id. Programs may still send it."""
+"""The accepted patterns for a provision id.
+
+The second is the pattern that the first releases accepted, and clients may still send ids in that form.
+"""
 
 Provision = Annotated[
     str,
@@ -24,21 +27,23 @@ Provision = Annotated[
 
 
 class AppliedOut(View):
-    """A provision in the wording of one version. ``GET /v1/convention?version=`` returns this wording."""
+    """A provision and the convention version whose wording was applied. `GET /v1/convention?version=` returns that
+    wording.
+    """
 
     provision: str
     convention_version: int
 
 
 class FindingOut(View):
-    """Whether one allegation is an established breach of this provision."""
+    """The finding on one allegation: the provision concerned, and whether a breach was established."""
 
     provision: str
     is_breach: bool
 
 
 class ResultOut(View):
-    """The result of a case. ``member_id`` is null if no breach was established."""
+    """The published result of a violation case. `member_id` is null if no breach was established."""
 
     model_config = shown(
         {
@@ -69,68 +74,97 @@ class ResultOut(View):
 
     number: int
     edition: Annotated[
-        int, Field(description="Above 1 if the result was corrected or reconsidered.")
+        int,
+        Field(
+            description="The edition number. Greater than 1 if the result was corrected or reconsidered."
+        ),
     ]
     object: Literal["case_result"] = "case_result"
     url: str
     measure: Annotated[
-        Measure | None, Field(description="`circular`: this result is itself the circular.")
+        Measure | None,
+        Field(
+            description="The sanction, if any. For `circular`, this published result serves as the circular."
+        ),
     ]
     member_id: str | None
     provisions: list[str]
     applied: Annotated[
         list[AppliedOut],
-        Field(description="The `provisions` with the versions that counted for the conduct."),
+        Field(
+            description="The `provisions`, each with the convention version that applied to the conduct."
+        ),
     ]
     findings: Annotated[
         list[FindingOut],
-        Field(description="One for each allegation. Empty if the case ended without a decision."),
+        Field(
+            description="One finding per allegation. Empty if the case ended without a decision."
+        ),
     ]
     text_zh: str
     text_en: Annotated[
-        str | None, Field(description="Translation. The Chinese text is authoritative.")
+        str | None, Field(description="The English translation. The Chinese text is authoritative.")
     ]
     summary_zh: Annotated[
-        str, Field(description="A few lines for readers who do not know the case.")
+        str, Field(description="A short summary for readers who are unfamiliar with the case.")
     ]
     summary_en: str | None
     left_before_cancellation: Annotated[
         bool,
-        Field(description="True if there is no measure because the unit had left before it."),
+        Field(
+            description="True if there is no measure because the unit had left before its membership cancellation took effect."
+        ),
     ]
     redactions: list[dict[str, str]]
-    days: Annotated[int, Field(description="From the opening of the case to this edition.")]
+    days: Annotated[
+        int, Field(description="The number of days from the opening of the case to this edition.")
+    ]
     missed_deadlines: Annotated[
-        int, Field(description="Number of deadlines that the organ missed.")
+        int, Field(description="The number of deadlines that the association missed.")
     ]
     published_at: datetime
     verdict: Annotated[
         Verdict,
-        Field(description="`discontinued`: it ended without a decision, and clears nobody."),
+        Field(
+            description="The outcome. `discontinued` means that the case ended without a decision, which does not clear the unit."
+        ),
     ]
     already_expelled: Annotated[
         bool,
         Field(
-            description="True if there is no measure because another case had expelled the unit."
+            description="True if there is no measure because the unit had already been expelled in another case."
         ),
     ]
     blocked_at: Annotated[
-        datetime | None, Field(description="Set if the text is blocked. `text_zh` then says why.")
+        datetime | None,
+        Field(
+            description="The time at which the text was blocked, if it was. `text_zh` then gives the reason."
+        ),
     ]
     allowed_actions: list[Literal["blocking"]]
 
 
 class BlockResult(Body):
-    """Which text is blocked, and why."""
+    """A request to block the published text of a case result: the edition and the reasons."""
 
     model_config = sent({"reasons": "文中误写了用户的个人信息。"})
 
-    reasons: Annotated[Prose, Field(description="All members read this. Do not quote the text.")]
-    edition: Annotated[Whole | None, Field(ge=1, description="By default, all editions.")] = None
+    reasons: Annotated[
+        Prose,
+        Field(
+            description="The reasons, which all members can read. Do not quote the text being blocked."
+        ),
+    ]
+    edition: Annotated[
+        Whole | None, Field(ge=1, description="The edition to block. Defaults to all editions.")
+    ] = None
 
 
 class StepOut(View):
-    """A docket entry without its content. Readers of the entry can prove its content with ``digest``."""
+    """A step in a case: a docket entry without its content.
+
+    Anyone who can read the entry can use `digest` to prove its content.
+    """
 
     number: int
     action: str
@@ -140,7 +174,7 @@ class StepOut(View):
 
 
 class OfficerOut(View):
-    """The period in which an officer had a capacity in the case."""
+    """The period during which an officer held a capacity (role) in a violation case."""
 
     capacity: Capacity
     since: datetime
@@ -148,7 +182,9 @@ class OfficerOut(View):
 
 
 class PackOut(View):
-    """How a case was handled: all steps, deadlines and changes of officers, without contents and names."""
+    """The supervision pack of a violation case: all steps, deadlines and changes of officers, without contents or
+    names.
+    """
 
     model_config = shown(
         {
@@ -173,48 +209,60 @@ class PackOut(View):
     steps: list[StepOut]
     deadlines: list[DeadlineOut]
     officers: Annotated[
-        list[OfficerOut], Field(description="An early `until` means recused or replaced.")
+        list[OfficerOut],
+        Field(
+            description="The officers' assignments. An early `until` means that the officer was recused or replaced."
+        ),
     ]
     rejected_challenges: Annotated[
-        list[str], Field(description="The organ's reasons for rejecting challenges.")
+        list[str],
+        Field(
+            description="The association's reasons for rejecting the respondent's challenges to officers."
+        ),
     ]
-    head: Annotated[str, Field(description="The head of the hash chain over all steps.")]
+    head: Annotated[str, Field(description="The last hash in the hash chain of all steps.")]
 
 
 class CountOut(View):
-    """The number of results with the same values in the other fields."""
+    """The number of case results in a year that share the values of the other fields."""
 
     year: int
     count: int
 
 
 class OutcomeCountOut(CountOut):
-    """Results by measure."""
+    """The number of case results in a year with a given measure (sanction)."""
 
     measure: Measure | None
 
 
 class VerdictCountOut(CountOut):
-    """Results without a breach: the unit was cleared, or the case ended without a decision."""
+    """The number of case results in a year without a breach: the unit was cleared, or the case ended without a
+    decision.
+    """
 
     verdict: Verdict
 
 
 class ProvisionCountOut(CountOut):
-    """Results by provision. A result about two provisions counts for both."""
+    """The number of case results in a year about a given provision. A result about two provisions counts for both."""
 
     provision: str
 
 
 class TimeCountOut(CountOut):
-    """Results by duration and by whether the organ met its deadlines."""
+    """The number of case results in a year, by case duration and by whether the association met its deadlines."""
 
-    months: Annotated[int, Field(description="Whole months of 30 days.")]
+    months: Annotated[
+        int, Field(description="The duration of the case, in whole months of 30 days.")
+    ]
     terms_kept: bool
 
 
 class StatisticsOut(View):
-    """Counts of published results by year of publication. There are no totals, because they would reveal small counts."""
+    """Counts of published case results by year of publication. Totals are omitted, because they would reveal hidden
+    small counts.
+    """
 
     model_config = shown(
         {

@@ -7,10 +7,10 @@ from shared.kernel.text import Text
 
 
 class RespondentNotCovered(Conflict):
-    """The unit was never a member, or left longer ago than ``violation.after_exit_term`` (Art. 22)."""
+    """The organization was never a member, or it left longer ago than ``violation.after_exit_term`` (Art. 22)."""
 
     zh = "该单位从未加入，或者退出已超过规定期限（第二十二条）。"
-    title = Text("该单位不在公约约束范围内", "The convention does not bind this unit")
+    title = Text("该单位不在公约约束范围内", "This organization is not bound by the convention")
 
 
 class UnknownProvision(Invalid):
@@ -25,7 +25,9 @@ class UnknownProvision(Invalid):
 
 
 class ProvisionRepealed(Invalid):
-    """The provision was repealed. It does not apply to conduct from ``repealed_on`` on, and no inspection can ask about it."""
+    """The provision has been repealed. It does not apply to conduct on or after ``repealed_on``, and cannot be the
+    subject of an inspection.
+    """
 
     zh = "该条款已废止，不适用于 ``repealed_on`` 起的行为，也不能再就其开展检查。"
     title = Text("该条款已废止", "The provision was repealed")
@@ -33,7 +35,9 @@ class ProvisionRepealed(Invalid):
 
 
 class OutsideMembership(Invalid):
-    """All of the conduct was outside the unit's membership, or before the convention was in force (Art. 22)."""
+    """All of the conduct took place while the organization was not a member, or before the convention came into force
+    (Art. 22).
+    """
 
     zh = "全部行为均发生在该单位的成员期间之外，或者在公约生效之前（第二十二条）。"
     title = Text("行为不在成员期间或公约生效期间", "The conduct is not covered by the convention")

@@ -1,4 +1,4 @@
-"""Creates the tables of the cases service."""
+"""Create the tables of the cases service."""
 
 import sqlalchemy as sa
 from alembic import op

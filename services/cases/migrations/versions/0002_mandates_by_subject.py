@@ -1,4 +1,4 @@
-"""Find the mandates of a person without knowing the member."""
+"""Index mandates by person, so that they can be looked up without a member id."""
 
 from alembic import op
 

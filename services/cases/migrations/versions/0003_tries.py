@@ -1,4 +1,4 @@
-"""Count how many processes a message has ended."""
+"""Add a counter of how many processes have crashed while reading a message."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Add the identifiers of units, so that officers cannot name a reporter by them."""
+"""Add a table of unit identifiers, used to stop officers from revealing a reporter through its identifier."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Rebuild the roster beside the present one."""
+"""Add a flag for rebuilding the local copy of the member register while the current copy stays in use."""
 
 import sqlalchemy as sa
 from alembic import op

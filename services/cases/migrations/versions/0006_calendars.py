@@ -1,4 +1,4 @@
-"""Calendar addresses."""
+"""Add the table of secret calendar feed URLs."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Recusals that were taken back, summaries of results, and which report an answer is about."""
+"""Add the reason for withdrawing a recusal, result summaries, and the link from an oversight answer to its report."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Names and results in the form in which they are searched."""
+"""Add normalized search columns for member names and case results."""
 
 from shared.db.migrations import create_searchable, drop_searchable
 

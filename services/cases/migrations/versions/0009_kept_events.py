@@ -1,4 +1,4 @@
-"""Mark the events that a release did not understand, so that one that knows their types can handle them."""
+"""Flag received events of unknown types, so that a later release that knows these types can handle them."""
 
 import sqlalchemy as sa
 from alembic import op
@@ -10,7 +10,7 @@ KEPT = sa.text("status = 'done' AND is_understood IS NOT TRUE")
 
 
 def upgrade() -> None:
-    # Only events from now on can be in doubt.
+    # Existing events count as understood; only new ones can be null.
     op.add_column("incoming_events", sa.Column("is_understood", sa.Boolean, server_default="true"))
     op.alter_column("incoming_events", "is_understood", server_default=None)
     op.create_index("ix_incoming_events_kept", "incoming_events", ["type"], postgresql_where=KEPT)

@@ -1,4 +1,7 @@
-"""Keep which provisions a version of the convention repeals. Amendments announces those of earlier versions."""
+"""Store the provisions that each convention version repeals.
+
+The amendments service publishes events that fill in the repeals of earlier versions.
+"""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Which officer has asked to erase a document, and how long a second one can agree."""
+"""Store which officer requested a document's erasure, and the deadline for a second officer's approval."""
 
 import sqlalchemy as sa
 from alembic import op

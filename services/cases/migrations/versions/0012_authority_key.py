@@ -1,4 +1,4 @@
-"""For which key of the authority a report was sealed."""
+"""Store the authority's public key with which each oversight report was encrypted."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""The officers."""
+"""Add the table that holds the local copy of the officer list."""
 
 from alembic import op
 

@@ -1,4 +1,4 @@
-"""The days off that the office has entered."""
+"""Add the table of non-working days recorded by the association's staff."""
 
 from alembic import op
 

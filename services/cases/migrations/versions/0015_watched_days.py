@@ -1,4 +1,4 @@
-"""The lines of dockets that begin with a day."""
+"""Add the table of watched days: docket lines that begin with a date and are tracked as commitments."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Who reported by letter or telephone."""
+"""Add the table of people who reported a violation by letter or telephone."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Find the results against a unit, and certify that there is none."""
+"""Index case results by member, and add the table of clearance certificates."""
 
 import sqlalchemy as sa
 from alembic import op

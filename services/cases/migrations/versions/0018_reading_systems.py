@@ -1,4 +1,4 @@
-"""Add whether a system may read what its unit reads."""
+"""Add a mandate flag that lets a member's software system read everything that the member can read."""
 
 import sqlalchemy as sa
 from alembic import op

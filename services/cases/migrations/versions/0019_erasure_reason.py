@@ -1,4 +1,4 @@
-"""Add the reason for a requested erasure, and an index for the requests that wait."""
+"""Add the reason for a document erasure request, and an index of pending requests."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Add when the text of a result was blocked, and the pending acts with which two officers block it."""
+"""Add the time at which a result's text was blocked, and the tables for two-person approval of blocking."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Clearances: certificates that no published result finds a breach by a unit.
+"""Clearances: certificates that no published case result finds a breach by a unit.
 
-Anybody can check one against the public log, without asking the association.
+Anyone can verify a certificate against the public log, without contacting the association.
 """

@@ -1,4 +1,4 @@
-"""A clearance: the certificate that no published result finds a breach by a unit."""
+"""Rules for clearances: certificates that no published case result finds a breach by a unit."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -10,9 +10,11 @@ from shared.kernel.chain import canonical
 
 @dataclass(frozen=True, slots=True)
 class Conduct:
-    """What is published about a unit. A case that has no result yet is secret, so it must not change the answer.
+    """A unit's names, identifiers and published violation record, as needed to issue a clearance certificate.
 
-    ``identifiers``: all that it has had, in no order. ``has_result``: the latest edition of a result finds a breach.
+    ``identifiers`` holds every identifier that the unit has had, unordered. ``has_result`` is True if the latest
+    edition of a published result finds a breach by the unit. Cases without a result are confidential and must not
+    affect the certificate.
     """
 
     member_id: str
@@ -23,9 +25,10 @@ class Conduct:
 
 
 def clearance_of(clearance_id: str, unit: Conduct, today: date) -> str:
-    """The original of a clearance, as JSON. Raises HasResult.
+    """Build the canonical JSON of a clearance certificate. Raises ``HasResult`` if the unit has a published breach.
 
-    A corrected identifier can be that of another unit, so a unit that has had several is named without one.
+    The identifier is omitted if the unit has had several, because one that was later corrected may belong to another
+    unit.
     """
     if unit.has_result:
         raise HasResult

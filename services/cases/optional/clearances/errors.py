@@ -5,7 +5,9 @@ from shared.kernel.text import Text
 
 
 class HasResult(Conflict):
-    """A published result finds a breach by this unit, so it gets no certificate that there is none."""
+    """A no-violation certificate cannot be issued, because a published case result finds that this organization
+    violated the convention.
+    """
 
     zh = "已有公布的案件结果认定该单位违反公约，因此不能出具无违约记录证明。"
-    title = Text("该单位有违约记录", "There is a result against this unit")
+    title = Text("该单位有违约记录", "This organization has a violation on record")

@@ -1,4 +1,4 @@
-"""Clearances. They never change."""
+"""SQL queries for clearance certificates, which are immutable."""
 
 from typing import Any
 
@@ -18,7 +18,10 @@ OF_UNIT = paginated(
 
 
 async def get_conduct(db: Reader, member_id: str) -> Conduct:
-    """A present or former member under its latest names. Raises NotFound."""
+    """Return the latest names, the identifiers and the violation record of a current or former member.
+
+    Raises ``NotFound`` if there is no such member.
+    """
     row = await db.row(
         """
         SELECT p.member_id, p.legal_name_zh, p.legal_name_en,
@@ -36,13 +39,13 @@ async def get_conduct(db: Reader, member_id: str) -> Conduct:
 
 
 async def add_clearance(tx: Transaction, clearance_id: str, member_id: str, original: str) -> None:
-    """Save a clearance as its original."""
+    """Store a clearance certificate. ``original`` is its canonical JSON."""
     row = {"id": clearance_id, "member_id": member_id, "original": original}
     await tx.add(clearances, {**row, "issued_at": tx.now})
 
 
 async def get_clearance(db: Reader, member_id: str, clearance_id: str) -> Row[Any]:
-    """The row of a clearance of this unit. Raises NotFound."""
+    """Return the row of one of the unit's clearance certificates, or raise ``NotFound``."""
     row = await db.row(
         "SELECT original, issued_at FROM clearances WHERE id = :id AND member_id = :member_id",
         id=clearance_id,

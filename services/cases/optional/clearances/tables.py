@@ -1,4 +1,4 @@
-"""The table of issued clearances."""
+"""The table of issued clearance certificates."""
 
 from sqlalchemy import Column, Table, Text
 

@@ -1,4 +1,6 @@
-"""Agenda entries without a deadline: a conflict of interest, or a unit's submission in a suspended case."""
+"""Agenda items for alerts, which have no deadline: a conflict of interest, or a unit's submission in a suspended
+case.
+"""
 
 from functools import cache
 from typing import Any
@@ -31,7 +33,9 @@ def _visible(sight: CallerTraits) -> Select[Any]:
 
 
 async def alerts_for(db: Reader, actor: Actor) -> list[Due]:
-    """The open alerts in the matters that an officer or a mediator can see. Each is due today."""
+    """Return agenda items, all due today, for the open alerts in the matters that a case officer or mediator can
+    see.
+    """
     alerts = await open_alerts(db) if actor.has(Role.CASE_OFFICER, Role.MEDIATOR) else ()
     if not alerts:
         return []

@@ -1,4 +1,4 @@
-"""Erasure requests in the agenda of case officers."""
+"""Agenda items for document erasure requests that await a second case officer's approval."""
 
 from dataclasses import replace
 from functools import cache
@@ -23,7 +23,10 @@ _OF_EXHIBIT = and_(
 
 @cache
 def _requests(sight: CallerTraits) -> Select[Any]:
-    """Select each document with a waiting request that the caller can see, with the first entry that shows it."""
+    """Build the query for the documents with a pending erasure request that the caller can see.
+
+    Each document is selected once, with the first visible docket entry to which it is attached.
+    """
     return (
         select(
             *exhibits.c["matter_id", "title"],
@@ -42,7 +45,10 @@ def _requests(sight: CallerTraits) -> Select[Any]:
 
 
 async def erasures_to_approve(db: Reader, actor: Actor) -> list[Due]:
-    """The waiting requests. Each is a task for all case officers who can see the document, except its author."""
+    """Return agenda items for pending document erasure requests.
+
+    Each request is a task for every case officer who can see the document, except the one who made it.
+    """
     if not actor.has(Role.CASE_OFFICER):
         return []
     rows = await db.rows(_requests(CallerTraits.of(actor)), **caller(actor))

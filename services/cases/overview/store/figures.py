@@ -1,4 +1,4 @@
-"""What is counted for the board: cases and disputes. Complaints about the organ are in no count."""
+"""Statistics on violation cases and disputes for the board. Complaints about the association are never counted."""
 
 from typing import Any
 
