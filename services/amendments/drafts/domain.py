@@ -1,4 +1,4 @@
-"""A proposal before its submission. It has no effect, and nobody is told of it."""
+"""Drafts of amendment proposals. A draft has no effect and triggers no notifications until it is submitted."""
 
 from collections.abc import Collection
 from dataclasses import dataclass, replace
@@ -13,9 +13,11 @@ from shared.kernel.errors import NotFound
 
 @dataclass(slots=True)
 class ProposalDraft:
-    """``id``: random, because whoever has it can read the draft. ``member_id``: its unit, or None for the organ.
+    """An amendment proposal that is being prepared for submission.
 
-    ``proposal_id``: the proposal that it has become.
+    - ``id``: random, because anyone who knows the id can read the draft.
+    - ``member_id``: the member that owns the draft, or None if a secretary wrote it for the association's office.
+    - ``proposal_id``: the proposal that was created from the draft, once it has been submitted.
     """
 
     id: str
@@ -28,23 +30,28 @@ class ProposalDraft:
     proposal_id: str | None = None
 
     def is_of(self, actor: Actor) -> bool:
-        """Whether ``actor`` is its author: the unit, or the one secretary who wrote it.
+        """Check whether ``actor`` owns the draft: a representative of its member, or the secretary who wrote it.
 
-        If a colleague could submit it, that secretary could promulgate her own text.
+        Other secretaries are excluded. If a colleague could submit the draft, its author could later promulgate their
+        own text.
         """
         if self.member_id is not None:
             return actor.member_id == self.member_id
         return actor.has(Role.SECRETARY) and actor.subject == self.written_by
 
     def open_to(self, actor: Actor, *, is_outdated: bool) -> list[str]:
-        """The actions that ``actor`` can take."""
+        """Return the names of the actions that ``actor`` can take on this draft."""
         if self.proposal_id is not None or not self.is_of(actor):
             return []
         always = ["change", "removal", "new-address"]
         return always if is_outdated else ["submission", *always]
 
     def check_open_to(self, actor: Actor) -> None:
-        """Check that ``actor`` may change, submit or discard it. Raises NotFound and DraftSubmitted."""
+        """Check that ``actor`` may edit, submit or discard this draft.
+
+        Raises ``NotFound`` if ``actor`` does not own the draft, and ``DraftSubmitted`` if it has already been
+        submitted.
+        """
         if not self.is_of(actor):
             raise NotFound
         if self.proposal_id is not None:
@@ -52,9 +59,10 @@ class ProposalDraft:
 
 
 def fitted(draft: Draft, base_version: int, base: Base, annexes: Collection[str]) -> Draft:
-    """``draft`` as it can be submitted: without empty lines and indents, and with free numbers for what it inserts.
+    """Validate ``draft`` against the latest version of the convention and return it normalized for submission.
 
-    ``annexes``: the ids of those in unfinished proposals. Raises BaseOutdated and ChangesNotApplicable.
+    Blank lines and indentation are removed, and inserted provisions get unused numbers. ``annexes`` lists the annex ids
+    that unfinished proposals already use. Raises ``BaseOutdated`` or ``ChangesNotApplicable``.
     """
     if base.number != base_version:
         raise BaseOutdated(latest_version=base.number)

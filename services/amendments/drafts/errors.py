@@ -1,11 +1,11 @@
-"""API errors about drafts."""
+"""API errors for proposal drafts."""
 
 from shared.kernel.errors import Conflict
 from shared.kernel.text import Text
 
 
 class DraftSubmitted(Conflict):
-    """The draft has been submitted, so it cannot be changed, discarded or submitted again."""
+    """The draft has already been submitted, so it cannot be edited, deleted or submitted again."""
 
     zh = "该草稿已经提交，不能再修改、删除或提交。"
     title = Text("草稿已经提交", "The draft has been submitted")

@@ -1,4 +1,4 @@
-"""Response models of drafts, and of the effect that their rules would have had in the past."""
+"""Response models for proposal drafts and for the simulation of rule changes on past data."""
 
 from datetime import date, datetime
 from typing import Annotated, Any, Literal
@@ -11,20 +11,23 @@ from shared.http.views import View, shown
 
 
 class RuleEffectOut(View):
-    """What a changed rule would have done in the past. The numbers are null if the record cannot tell."""
+    """The simulated effect of one rule change on past events. The counts are null if the effect cannot be determined
+    from the records.
+    """
 
     key: str
     sentence: WordingOut
     looked_at: Annotated[
-        int | None, Field(description="How many past events the sentence is about.")
+        int | None, Field(description="The number of past events that were examined.")
     ]
     changed: Annotated[
-        int | None, Field(description="How many of them would have ended otherwise.")
+        int | None,
+        Field(description="The number of examined events that would have had a different outcome."),
     ]
 
 
 class EffectOut(View):
-    """One answer for each rule that a proposal changes."""
+    """The simulated effect of a proposal on past events, with one result for each rule that the proposal changes."""
 
     model_config = shown(
         {
@@ -47,17 +50,17 @@ class EffectOut(View):
 
 
 class ListedDraftOut(View):
-    """A draft of a proposal in its author's list."""
+    """A proposal draft as it appears in its author's list of drafts."""
 
     id: str
     object: Literal["proposal_draft"] = "proposal_draft"
-    url: Annotated[str, Field(description="Whoever has this address can read the draft.")]
+    url: Annotated[str, Field(description="Anyone who knows this URL can read the draft.")]
     title: WordingOut
     updated_at: datetime
 
     @classmethod
     def of(cls, row: Any, url: str) -> "ListedDraftOut":
-        """The view of the row of a draft."""
+        """Build the list item from a draft's database row. ``url`` is the base URL of the service."""
         return cls(
             id=row.id,
             url=f"{url}/v1/proposal-drafts/{row.id}",
@@ -67,15 +70,20 @@ class ListedDraftOut(View):
 
 
 class ProposalDraftOut(ListedDraftOut):
-    """A draft of a proposal, with what members will read once it is submitted."""
+    """A draft of an amendment proposal, including the content that members will see once it is submitted."""
 
     version: int
     allowed_actions: Annotated[
         list[str],
-        Field(description="`submission`, `change` (PUT), `removal` (DELETE) and `new-address`."),
+        Field(
+            description="The actions available to you: `submission`, `change` (PUT), `removal` (DELETE) and `new-address`."
+        ),
     ]
     member_id: Annotated[
-        str | None, Field(description="The unit whose draft it is. Null for the organ.")
+        str | None,
+        Field(
+            description="The member that owns the draft. Null for a draft of the association's office."
+        ),
     ]
     legal_name_zh: str | None
     legal_name_en: str | None
@@ -87,12 +95,19 @@ class ProposalDraftOut(ListedDraftOut):
     is_outdated: Annotated[
         bool,
         Field(
-            description="True if the convention has changed since. The draft must be changed to the latest version."
+            description="True if the convention has changed since the draft was saved. The draft must then be updated to the latest version."
         ),
     ]
-    proposal_id: Annotated[str | None, Field(description="The proposal that it has become.")]
+    proposal_id: Annotated[
+        str | None,
+        Field(
+            description="The proposal created from this draft. Null until the draft is submitted."
+        ),
+    ]
     redline: Annotated[
         RedlineOut | None,
-        Field(description="Null if a text was imported since, which the changes do not fit."),
+        Field(
+            description="The changes compared word by word with the base version. Null if they do not apply to a text that was imported later."
+        ),
     ]
     effect: EffectOut | None

@@ -1,4 +1,4 @@
-"""The table of drafts."""
+"""The database table for proposal drafts."""
 
 from sqlalchemy import Column, Integer, Table
 

@@ -1,4 +1,4 @@
-"""Writing, submitting and discarding the drafts of proposals. Only the submission is announced."""
+"""Use cases for writing, submitting and discarding proposal drafts. Only submission publishes an event."""
 
 import asyncio
 import secrets
@@ -18,7 +18,10 @@ from shared.kernel.versions import Expected
 
 
 async def draft_proposal(tx: Transaction, actor: Actor, base_version: int, draft: Draft) -> str:
-    """Keep a new draft for the caller's unit or for the organ, and return its id. Raises BaseOutdated and ChangesNotApplicable."""
+    """Store a new proposal draft for the caller's member or for the association's office, and return its id.
+
+    Raises ``BaseOutdated`` or ``ChangesNotApplicable``.
+    """
     id, content = _secret_id(), await _fitted(tx, base_version, draft)
     await store.save_draft(
         tx, ProposalDraft(id, subject_of(actor), actor.member_id, base_version, content, tx.now)
@@ -35,7 +38,10 @@ async def change_draft(
     *,
     expected: Expected,
 ) -> None:
-    """Replace the content of a draft. Raises DraftSubmitted, BaseOutdated and ChangesNotApplicable."""
+    """Replace the content of a proposal draft.
+
+    Raises ``DraftSubmitted``, ``BaseOutdated`` or ``ChangesNotApplicable``.
+    """
     stored = await _lock_own(tx, draft_id, actor)
     expected.check(stored.version)
     stored.base_version, stored.draft = base_version, await _fitted(tx, base_version, draft)
@@ -45,7 +51,10 @@ async def change_draft(
 async def submit_draft(
     tx: Transaction, draft_id: str, actor: Actor, expected: Expected
 ) -> Proposal:
-    """Make a proposal of a draft. Raises DraftSubmitted, BaseOutdated, ChangesNotApplicable and AnnexNumberTaken."""
+    """Submit a draft and return the resulting proposal.
+
+    Raises ``DraftSubmitted``, ``BaseOutdated``, ``ChangesNotApplicable`` or ``AnnexNumberTaken``.
+    """
     stored = await _lock_own(tx, draft_id, actor)
     expected.check(stored.version)
     await convention.lock_convention(tx)
@@ -59,7 +68,11 @@ async def submit_draft(
 async def enter_draft(
     tx: Transaction, draft_id: str, actor: Actor, meeting: Meeting | None
 ) -> Proposal:
-    """Enter a draft of the organ without a ballot. Raises DraftSubmitted and the refusals of ``enter_change``."""
+    """Record a secretary's draft as a change without a ballot, and return the resulting proposal.
+
+    ``meeting`` is the meeting that adopted the draft, or None for a misprint correction. Raises ``DraftSubmitted`` and
+    the errors of ``record_change``.
+    """
     stored = await _lock_own(tx, draft_id, actor)
     await convention.lock_convention(tx)
     stored.draft = await _fitted(tx, stored.base_version, stored.draft)
@@ -70,13 +83,13 @@ async def enter_draft(
 
 
 async def discard_draft(tx: Transaction, draft_id: str, actor: Actor) -> None:
-    """Delete a draft. Raises DraftSubmitted."""
+    """Delete a proposal draft. Raises ``DraftSubmitted`` if it has already been submitted."""
     await _lock_own(tx, draft_id, actor)
     await store.delete_draft(tx, draft_id)
 
 
 async def replace_address(tx: Transaction, draft_id: str, actor: Actor) -> str:
-    """Give a draft a new id, and return it. Raises DraftSubmitted."""
+    """Give a draft a new secret id, which invalidates its old URL, and return the id. Raises ``DraftSubmitted``."""
     stored = await _lock_own(tx, draft_id, actor)
     await store.delete_draft(tx, draft_id)
     stored.id = _secret_id()
@@ -85,7 +98,7 @@ async def replace_address(tx: Transaction, draft_id: str, actor: Actor) -> str:
 
 
 def _secret_id() -> str:
-    """Other ids show their time, and can be guessed from a neighbour."""
+    """Generate a fully random draft id. Ordinary ids contain a timestamp and can be guessed from a neighboring id."""
     return f"pdr_{secrets.token_hex(ID_DIGITS // 2)}"
 
 

@@ -1,1 +1,1 @@
-"""What an association can do without. Only ``service.py`` imports it."""
+"""Optional features of the amendments service. Only ``service.py`` imports this package."""

@@ -1,4 +1,4 @@
-"""``/v1/proposals`` and ``/v1/votes``: proposals, ballots, and the voting history of a unit (Art. 27, 29)."""
+"""Routes for ``/v1/proposals`` and ``/v1/votes``: proposals, ballots and members' voting history (Art. 27, 29)."""
 
 import asyncio
 from datetime import datetime
@@ -85,16 +85,19 @@ READERS = Access(
 
 
 class ProposalsContext(AmendmentsContext):
-    """Shows proposals. One becomes public when its ballot is counted."""
+    """Request context with helpers for building proposal responses.
+
+    A proposal becomes public once its ballot is counted.
+    """
 
     @property
     def sees_all(self) -> bool:
-        """Whether the caller can also see proposals without a counted ballot."""
+        """Whether the caller can see all proposals, including those whose ballot has not been counted."""
         actor = self.actor
         return actor.member_id is not None or actor.must_choose or actor.has(*READERS.roles)
 
     async def row(self, proposal_id: str) -> Any:
-        """The row of a proposal. Raises NotFound, also if the caller may not see the proposal."""
+        """Return a proposal's database row. Raises ``NotFound`` if it does not exist or the caller may not see it."""
         decided = not self.sees_all
         row = await views.read_proposal(self.db, self.actor, proposal_id, decided=decided)
         if row is None:
@@ -102,18 +105,21 @@ class ProposalsContext(AmendmentsContext):
         return row
 
     async def proposal(self, proposal_id: str, *, created: bool = False) -> ProposalOut:
-        """One proposal. Raises NotFound."""
+        """Return the response for a single proposal, or raise ``NotFound``.
+
+        Also sets the ETag header and, if ``created``, the Location header.
+        """
         shown = await self.listed_proposal(await self.row(proposal_id))
         self.versioned(shown, shown.version)
         return self.created(shown) if created else shown
 
     async def proposals(self, rows: Page[Any]) -> Page[ProposalOut]:
-        """A page of proposals."""
+        """Convert a page of proposal rows to response models."""
         items = [await self.listed_proposal(row) for row in rows.items]
         return Page(items=items, next_cursor=rows.next_cursor)
 
     async def listed_proposal(self, row: Any) -> ProposalOut:
-        """A proposal in a list."""
+        """Convert a proposal's row to a response model that includes the caller's allowed and withheld actions."""
         proposal = from_row(Proposal, row)
         standing, status = from_row(Standing, row), proposal.status_at(row.now)
         actions = standing.open_to(self.actor, proposal, status)
@@ -172,11 +178,12 @@ async def _database(request: Request) -> Database:
     location=True,
 )
 async def submit_proposal(body: SubmitProposal, ctx: CurrentProposalsContext) -> ProposalOut:
-    """The secretary proposes for the organ, a representative for a member.
+    """Submits an amendment proposal. A secretary proposes on behalf of the association's office, and a representative
+    on behalf of a member.
 
-    A member's proposal needs supporters: by default, one tenth of all members for an amendment, and one member for an annex.
-    As soon as there are enough, the ballot is called. The content of a proposal cannot be changed after its submission.
-    To read it and show it to others first, use `POST /v1/proposal-drafts`.
+    A member's proposal needs supporters: by default, one tenth of all members for an amendment, and one member for an
+    annex. The ballot is called as soon as there are enough. A proposal cannot be edited after submission. To review it
+    and share it with others first, use `POST /v1/proposal-drafts`.
     """
     proposal = await proposals.submit_proposal(ctx.tx, ctx.actor, body.base_version, body.draft())
     return await ctx.proposal(proposal.id, created=True)
@@ -192,10 +199,12 @@ async def list_proposals(
     ] = None,
     open_to_me: Annotated[
         bool,
-        Query(description="Only proposals that your unit can still support or vote on."),
+        Query(description="Only proposals that your organization can still support or vote on."),
     ] = False,
 ) -> Page[ProposalOut]:
-    """Newest first. Members, the organ and the authority see all proposals, others only those with a counted ballot."""
+    """Lists amendment proposals, newest first. Members, the association's office and the supervising authority see all
+    proposals. Everyone else sees only proposals whose ballot has been counted.
+    """
     if open_to_me and ctx.actor.must_choose:
         raise MemberNotNamed
     given: dict[str, Any] = {"status": status.value} if status else {}
@@ -212,25 +221,27 @@ async def list_proposals(
 
 
 @router.get(
-    "/{proposal_id}", dependencies=[Depends(EVERYONE)], summary="A proposal", tags=[READING]
+    "/{proposal_id}", dependencies=[Depends(EVERYONE)], summary="Get a proposal", tags=[READING]
 )
 @declares(NotFound)
 async def read_proposal(proposal_id: ProposalId, ctx: CurrentProposalsContext) -> ProposalOut:
-    """The proposal with its ballot. Nothing about the votes is shown before the ballot closes."""
+    """Returns an amendment proposal and the state of its ballot. No interim results are shown before the ballot
+    closes.
+    """
     return await ctx.proposal(proposal_id)
 
 
 @router.get(
     "/{proposal_id}/redline",
     dependencies=[Depends(EVERYONE)],
-    summary="The changes in a proposal, word by word",
+    summary="Get a word-by-word diff of a proposal",
     tags=[READING],
 )
 @declares(NotFound)
 async def read_proposal_redline(
     proposal_id: ProposalId, ctx: CurrentProposalsContext
 ) -> RedlineOut:
-    """The proposed text compared with the version on which the proposal is based."""
+    """Compares the proposed text with the version of the convention on which the proposal is based."""
     proposal = from_row(Proposal, await ctx.row(proposal_id))
     base = (await get_version(ctx.db, proposal.base_version)).text
     return await RedlineOut.of(base, await asyncio.to_thread(apply, base, proposal.draft.changes))
@@ -239,16 +250,20 @@ async def read_proposal_redline(
 @router.get(
     "/{proposal_id}/collisions",
     dependencies=[Depends(READERS)],
-    summary="Other proposals that change the same paragraphs or rules",
+    summary="List conflicting proposals",
     tags=[READING],
 )
 async def list_collisions(
     proposal_id: ProposalId, ctx: CurrentProposalsContext, pager: CurrentPager
 ) -> Page[ProposalOut]:
-    """Members can vote on all of these proposals. The one with the most votes becomes law and ends the others. With equal votes,
-    that is the one that was proposed first. No ballot opens on a paragraph that an adopted amendment is about to change.
+    """Lists the other unfinished proposals that change the same paragraphs or rules as this one.
 
-    Proposals that change different paragraphs of a provision, or insert provisions under the same number, all become law.
+    Members can vote on all of these proposals. The one with the most votes in favor takes effect and ends the others.
+    In a tie, the one that was submitted first wins. No ballot opens on a paragraph that an adopted amendment is about
+    to change.
+
+    Proposals that change different paragraphs of a provision, or insert provisions with the same number, do not
+    conflict and can all take effect.
     """
     rivals = await rivals_of(ctx.db, from_row(Proposal, await ctx.row(proposal_id)))
     rows = await pager.page(
@@ -264,13 +279,13 @@ async def list_collisions(
 @router.get(
     "/{proposal_id}/supports",
     dependencies=[Depends(READERS)],
-    summary="The members that support a proposal",
+    summary="List the supporters of a proposal",
     tags=[READING],
 )
 async def list_supporters(
     proposal_id: ProposalId, ctx: CurrentProposalsContext, pager: CurrentPager
 ) -> Page[SupporterOut]:
-    """In the order in which they declared their support."""
+    """Lists the members that support the proposal, in the order in which they declared their support."""
     await get_proposal(ctx.db, proposal_id)
     return await pager.page(ctx.db, views.SUPPORTERS_SHOWN, SupporterOut.from_row, id=proposal_id)
 
@@ -283,7 +298,9 @@ async def list_supporters(
 )
 @declares(NotAllowedNow, etag=True)
 async def support_proposal(proposal_id: ProposalId, ctx: CurrentProposalsContext) -> ProposalOut:
-    """You support the proposal for your unit. As soon as there are enough supporters, the ballot is called."""
+    """Declares your organization's support for the proposal. The ballot is called as soon as there are enough
+    supporters.
+    """
     await proposals.support_proposal(ctx.tx, proposal_id, ctx.actor)
     return await ctx.proposal(proposal_id)
 
@@ -291,12 +308,14 @@ async def support_proposal(proposal_id: ProposalId, ctx: CurrentProposalsContext
 @router.delete(
     "/{proposal_id}/supports",
     dependencies=[Depends(UNITS)],
-    summary="Take back your support",
+    summary="Withdraw your support for a proposal",
     tags=[PROPOSING],
 )
 @declares(NotAllowedNow, NotSupporting, etag=True)
 async def retract_support(proposal_id: ProposalId, ctx: CurrentProposalsContext) -> ProposalOut:
-    """Possible until the ballot is called. If no supporter is left, the proposal is `withdrawn` for good."""
+    """Withdraws your organization's support. This is possible until the ballot is called. If no supporter is left, the
+    proposal is permanently `withdrawn`.
+    """
     await proposals.retract_support(ctx.tx, proposal_id, ctx.actor)
     return await ctx.proposal(proposal_id)
 
@@ -304,14 +323,14 @@ async def retract_support(proposal_id: ProposalId, ctx: CurrentProposalsContext)
 @router.post(
     "/{proposal_id}/withdrawal",
     dependencies=[Depends(SECRETARY)],
-    summary="Withdraw a proposal of the organ",
+    summary="Withdraw a proposal made by the association",
     tags=[PROPOSING],
 )
 @declares(NotAllowedNow, NotTheOrgansProposal, etag=True)
 async def withdraw_proposal(
     proposal_id: ProposalId, expected: IfMatch, ctx: CurrentProposalsContext
 ) -> ProposalOut:
-    """Possible until the ballot opens."""
+    """Withdraws a proposal of the association's office. This is possible until the ballot opens."""
     await proposals.withdraw_proposal(ctx.tx, proposal_id, expected)
     return await ctx.proposal(proposal_id)
 
@@ -319,12 +338,14 @@ async def withdraw_proposal(
 @router.post(
     "/{proposal_id}/abandonment",
     dependencies=[Depends(UNITS)],
-    summary="Withdraw a proposal of your unit",
+    summary="Withdraw your organization's proposal",
     tags=[PROPOSING],
 )
 @declares(NotAllowedNow, NotYourProposal, etag=True)
 async def abandon_proposal(proposal_id: ProposalId, ctx: CurrentProposalsContext) -> ProposalOut:
-    """Possible until the ballot is called, also if other units support it. The proposal is then `withdrawn` for good."""
+    """Withdraws a proposal that your organization submitted, even if other members support it. This is possible until
+    the ballot is called. The proposal is then permanently `withdrawn`.
+    """
     await proposals.abandon_proposal(ctx.tx, proposal_id, ctx.actor)
     return await ctx.proposal(proposal_id)
 
@@ -332,7 +353,7 @@ async def abandon_proposal(proposal_id: ProposalId, ctx: CurrentProposalsContext
 @router.post(
     "/{proposal_id}/extension",
     dependencies=[Depends(OFFICER)],
-    summary="Extend a ballot",
+    summary="Extend a ballot's voting period",
     tags=[VOTING],
     openapi_extra=leads_to(OfficerVotes(), Role.BALLOT_OFFICER),
 )
@@ -345,9 +366,10 @@ async def extend_ballot(
     expected: RequiredIfMatch,
     ctx: CurrentProposalsContext,
 ) -> ProposalOut:
-    """The extension applies to all units. All extensions together can last at most `ballot.extension_term`.
+    """Extends the voting period for all members. The total length of all extensions is limited by the rule
+    `ballot.extension_term`.
 
-    An officer who proposed or supported the amendment, or voted on it, cannot extend the ballot.
+    An officer who proposed, supported or voted on the amendment cannot extend its ballot.
     """
     await ballots.extend_ballot(
         ctx.tx, proposal_id, body.last_day, body.reason, ctx.actor, expected
@@ -356,10 +378,15 @@ async def extend_ballot(
 
 
 @router.get(
-    "/{proposal_id}/vote", dependencies=[Depends(UNITS)], summary="Your unit's votes", tags=[VOTING]
+    "/{proposal_id}/vote",
+    dependencies=[Depends(UNITS)],
+    summary="List your organization's votes on a proposal",
+    tags=[VOTING],
 )
 async def list_own_votes(proposal_id: ProposalId, ctx: CurrentProposalsContext) -> OwnVotesOut:
-    """All votes of your unit with their receipts, newest first. The response is 404 if your unit has not voted."""
+    """Lists all votes that your organization cast in this ballot, with their receipts, newest first. Returns 404 if
+    your organization has not voted.
+    """
     return OwnVotesOut.of_all(await get_votes(ctx.db, proposal_id, ctx.own_member))
 
 
@@ -374,17 +401,19 @@ async def cast_vote(
     body: CastVote,
     represented: Annotated[RepresentedNow, Depends(mandates_in_batch)],
 ) -> ReceiptOut:
-    """You vote for your unit. You can change the vote until the ballot closes, and only the last vote counts (Art. 27).
+    """Casts a vote on behalf of your organization. You can change the vote until the ballot closes, and only the last
+    vote counts (Art. 27).
 
-    To abstain has the effect of a vote against. After the close, all votes of each unit are in the public record.
+    An abstention has the same effect as a vote against. After the ballot closes, all votes of every member appear in
+    the public record.
 
-    The response is the receipt of the stored vote. A repeated vote with the same choice returns the same receipt.
+    The response is the receipt for the stored vote. Repeating a vote with the same choice returns the same receipt.
     """
-    # ``take_votes`` gets this vote together with those that arrive with it, in one transaction.
+    # Votes that arrive at the same time are passed to ``take_votes`` as one batch, in one transaction.
     try:
         receipt = await commits.submit(votes.take_votes, proposal_id, Cast(actor, body.choice))
     except NotFound:
-        # The batch knows only voters. To a system that reads the ballot, 404 would not be true.
+        # The batch recognizes only callers who may vote. A 404 would mislead a system account that can read the ballot.
         if actor.member_id in await represented(subject_of(actor), READS_ALL, Former.NOBODY, None):
             raise NoMandate from None
         raise
@@ -394,12 +423,12 @@ async def cast_vote(
 @router.get(
     "/{proposal_id}/record",
     dependencies=[Depends(EVERYONE)],
-    summary="The public record of the ballot",
+    summary="Get the public record of a ballot",
     tags=[READING],
     response_model=None,
     responses={
         200: {
-            "description": "The record. Recount it with `gongyue verify`, or by the recipe in `/docs/proofs`.",
+            "description": "The public record. Recount it with `gongyue verify`, or follow the instructions at `/docs/proofs`.",
             "model": BallotRecordOut | EntryRecordOut,
         },
     },
@@ -410,10 +439,11 @@ async def read_record(
     ctx: CurrentProposalsContext,
     database: Annotated[Database, Depends(_database)],
 ) -> Response:
-    """The roll, the rule, all votes with their hash chain, the result and the seal.
+    """Returns everything needed to recount the ballot: the voter roll, the majority rule, all votes with their hash
+    chain, the result, and the `seal` (a hash of the record).
 
-    The response is 404 until the votes have been counted. A proposal that was adopted `without_ballot` has a record of
-    another `format`, without votes.
+    Returns 404 until the votes have been counted. The record of a proposal that was adopted `without_ballot` has a
+    different `format` and contains no votes.
     """
     proposal = await get_proposal(ctx.db, proposal_id)
     if proposal.entry and proposal.opened_at is None:
@@ -425,7 +455,7 @@ async def read_record(
 @router.post(
     "/{proposal_id}/promulgation",
     dependencies=[Depends(SECRETARY)],
-    summary="Promulgate an adopted amendment",
+    summary="Publish an adopted amendment",
     tags=[PROPOSING],
 )
 @declares(
@@ -444,15 +474,17 @@ async def promulgate_proposal(
     ctx: CurrentProposalsContext,
     body: Promulgate | None = None,
 ) -> ProposalOut:
-    """The amendment becomes the next version of the convention, with what other amendments have changed since.
+    """Publishes (promulgates) the amendment as the next version of the convention, merged with any changes that other
+    amendments have made since its submission.
 
-    If nobody promulgates it, it takes effect by itself on the day after `promulgate_by`. Under the two-person rule
-    (`organ.four_eyes`), it cannot begin later than that, unless the proposal names its first day. Without that rule, you can
-    choose any day within `promulgation.in_force_term`. Of two that collide, only the one with more votes can be promulgated.
+    If no one publishes the amendment, it takes effect automatically on the day after `promulgate_by`. If two-person
+    approval (`organ.four_eyes`) is enabled, the effective date cannot be later than that day, unless the proposal
+    itself specifies a date. Otherwise, you can choose any date within `promulgation.in_force_term`. Of two conflicting
+    amendments, only the one with more votes can be published.
 
-    If another amendment has inserted a provision under the same number since the submission, this one gets the next number.
-    Versions that begin later are published once more, with this amendment in their text. A secretary who proposed or supported
-    the amendment cannot promulgate it.
+    If another amendment has inserted a provision with the same number in the meantime, the provision in this amendment
+    gets the next number. Versions with a later effective date are republished with this amendment included. A secretary
+    who proposed or supported the amendment cannot publish it.
     """
     day = body.in_force_on if body else None
     await promulgate(ctx.tx, proposal_id, ctx.actor, day, expected)
@@ -467,7 +499,9 @@ unit_votes_router = APIRouter(prefix="/v1/votes", tags=["Vote"], route_class=Ser
 
 
 class UnitVoteOut(View):
-    """A ballot on whose roll the unit stands, and its vote that counts. `url`: the proposal."""
+    """A ballot in which the member was entitled to vote, with the member's final vote. `url` is the URL of the
+    proposal.
+    """
 
     model_config = shown(
         {
@@ -487,20 +521,25 @@ class UnitVoteOut(View):
     title_zh: str | None
     title_en: str | None
     opened_at: datetime
-    choice: Annotated[Choice | None, Field(description="Null if the unit has not voted.")]
+    choice: Annotated[Choice | None, Field(description="Null if the member has not voted.")]
     acted_at: datetime | None
     subject: Annotated[
-        SubjectOut | None, Field(description="Who voted for it. Only the unit itself sees this.")
+        SubjectOut | None,
+        Field(description="The person who cast the vote. Visible only to the member itself."),
     ]
 
 
 @unit_votes_router.get(
-    "/{member_id}", dependencies=[Depends(VOTE_HISTORY_READERS)], summary="How a unit voted"
+    "/{member_id}",
+    dependencies=[Depends(VOTE_HISTORY_READERS)],
+    summary="List a member's voting history",
 )
 async def list_votes_of_unit(
     member_id: Annotated[str, id_path("mem")], ctx: CurrentContext, pager: CurrentPager
 ) -> Page[UnitVoteOut]:
-    """The latest ballot first. Everyone sees counted ballots, whose records are public. Only the unit itself sees the others."""
+    """Lists the ballots in which the member was entitled to vote and how it voted, latest ballot first. Counted ballots
+    are visible to everyone, because their records are public. Other ballots are visible only to the member itself.
+    """
     is_own = ctx.actor.member_id == member_id
 
     def view(row: Any) -> UnitVoteOut:

@@ -1,81 +1,97 @@
-"""API errors about proposals, ballots and changes without a ballot."""
+"""API errors for proposals, ballots and changes without a ballot."""
 
 from shared.kernel.errors import Conflict, Forbidden, Invalid
 from shared.kernel.text import Text
 
 
 class NotAMisprint(Invalid):
-    """A correction cannot add or remove a provision or a paragraph, nor touch a provision that states a majority or a term. Submit the draft for a ballot."""
+    """A correction cannot add or remove a provision or paragraph, or change a provision that sets a majority or a time
+    limit. Submit the draft for a ballot instead.
+    """
 
     zh = "更正不能增删条款或段落，也不能改动写有表决比例或期限的条款。请将草稿提交表决。"
-    title = Text("这不属于文字更正", "This is more than a misprint")
+    title = Text("这不属于文字更正", "This is not a misprint correction")
 
 
 class MisprintTooLarge(Invalid):
-    """A correction can change at most ``most`` characters of a paragraph. Submit the draft for a ballot."""
+    """A correction can change at most ``most`` characters per paragraph. Submit the draft for a ballot instead."""
 
     zh = "更正在每一段中最多改动 ``most`` 个字。请将草稿提交表决。"
-    title = Text("改动过多，不属于文字更正", "Too much changes for a misprint")
+    title = Text("改动过多，不属于文字更正", "Too many changes for a misprint correction")
 
 
 class MisprintInNumber(Invalid):
-    """A correction cannot change a number, in figures or in words. Submit the draft for a ballot."""
+    """A correction cannot change a number, whether it is written in digits or in words. Submit the draft for a ballot
+    instead.
+    """
 
     zh = "更正不能改动数字，汉字数字也不例外。请将草稿提交表决。"
     title = Text("更正不能改动数字", "A correction cannot change a number")
 
 
 class MisprintInMeaning(Invalid):
-    """A correction cannot add, remove or exchange a word like “not”, “may”, “must”, “or” or “days”. Submit the draft for a ballot."""
+    """A correction cannot add, remove or replace words that affect the meaning, such as “not”, “may”, “must”, “or” and
+    “days”. Submit the draft for a ballot instead.
+    """
 
     zh = "更正不能增删或改换“不”“可”“应”“或”“日”这类决定意思的字词。请将草稿提交表决。"
     title = Text("更正不能改变意思", "A correction cannot change the meaning")
 
 
 class MisprintInBallot(Conflict):
-    """Members are voting on a change of this provision, or have just adopted one. Correct the misprint when that has ended or is published."""
+    """Members are voting on an amendment to this provision, or have just adopted one. Correct the misprint after the
+    ballot has ended or the amendment has been published.
+    """
 
     zh = "成员正在就该条款的修改投票，或者刚刚通过了修改。请待其结束或公布后再更正。"
-    title = Text("该条款正在表决", "A ballot is changing this provision")
+    title = Text("该条款正在表决", "This provision is the subject of a ballot")
 
 
 class MeetingDayImpossible(Invalid):
     """The meeting must have been held within the last twelve months."""
 
     zh = "会议须是过去十二个月内已经举行的。"
-    title = Text("会议日期不符合要求", "The day of the meeting is not possible")
+    title = Text("会议日期不符合要求", "Invalid meeting date")
 
 
 class MeetingOvertaken(Conflict):
-    """Since that meeting, a ballot or another meeting has decided on the same provision or rule. The later decision counts."""
+    """A ballot or another meeting has decided on the same provision or rule since this meeting. The later decision
+    takes precedence.
+    """
 
     zh = "该次会议之后，已有表决或另一次会议就同一条款或规则作出决定，以后作出的决定为准。"
-    title = Text("会后已有新的决定", "The members have decided this since")
+    title = Text("会后已有新的决定", "A later decision supersedes this meeting")
 
 
 class CountImpossible(Invalid):
-    """The register had ``members`` members on that day, and each has one vote. Check the day and the numbers."""
+    """There were ``members`` members on the date of the meeting, and each has one vote. Check the date and the vote
+    counts.
+    """
 
     zh = "会议当日名册上有 ``members`` 家成员单位，每家一票。请核对日期和票数。"
-    title = Text("票数与名册不符", "The count does not fit the register")
+    title = Text("票数与名册不符", "The vote counts do not match the member register")
 
 
 class MajorityMissed(Invalid):
-    """``needed`` of all ``members`` members of that day had to agree, not only a majority of those present. Submit the draft for a ballot."""
+    """``needed`` of the ``members`` members on the date of the meeting had to vote in favor. A majority of those
+    present is not enough. Submit the draft for a ballot instead.
+    """
 
     zh = "须有会议当日全体 ``members`` 家成员单位中的 ``needed`` 家赞成，仅到会单位的多数赞成是不够的。请将草稿提交表决。"
-    title = Text("赞成票不足", "The meeting did not reach the majority")
+    title = Text("赞成票不足", "Not enough votes in favor")
 
 
 class ObjectionNotPossible(Conflict):
-    """Objections can be made and taken back only to a correction or a result from a meeting, and only until the end of its term."""
+    """You can submit or withdraw an objection only for a misprint correction or a meeting's decision, and only during
+    the objection period.
+    """
 
     zh = "只有对文字更正或会议结果，并且在异议期内，才能提出或收回异议。"
-    title = Text("现在不能提出或收回异议", "This takes no objections now")
+    title = Text("现在不能提出或收回异议", "Objections cannot be submitted or withdrawn now")
 
 
 class BaseOutdated(Conflict):
-    """A proposal must be based on the latest version of the convention, which is ``latest_version``."""
+    """A proposal must be based on the latest version of the convention, which is version ``latest_version``."""
 
     zh = "提案须以公约的最新版本为依据，即第 ``latest_version`` 版。"
     title = Text("提案所依据的版本不是最新版本", "The proposal is not based on the latest version")
@@ -89,27 +105,29 @@ class AnnexNumberTaken(Conflict):
 
 
 class NotYourProposal(Forbidden):
-    """Only the unit that made a proposal can withdraw it. Other units can take back their support."""
+    """Only the organization that submitted a proposal can withdraw it. Other organizations can withdraw their
+    support.
+    """
 
     zh = "只有提出提案的单位可以撤回提案，其他单位可以收回支持。"
-    title = Text("该提案不是贵单位提出的", "Your unit did not make this proposal")
+    title = Text("该提案不是贵单位提出的", "Your organization did not submit this proposal")
 
 
 class NotTheOrgansProposal(Forbidden):
-    """The secretary can withdraw only a proposal of the association.
+    """The secretary can withdraw only the association's own proposals.
 
-    A member's proposal is withdrawn by the unit that made it, until the ballot is called.
+    A member's proposal can be withdrawn by the member that submitted it, until the ballot is called.
     """
 
     zh = "只能撤回协会的提案。"
-    title = Text("仅可撤回协会的提案", "Only a proposal of the association can be withdrawn")
+    title = Text("仅可撤回协会的提案", "Only the association's own proposals can be withdrawn")
 
 
 class NotSupporting(Conflict):
-    """Your unit does not support this proposal, so it cannot take back its support."""
+    """Your organization has not supported this proposal, so there is no support to withdraw."""
 
     zh = "贵单位没有附议该提案，因此不能撤回附议。"
-    title = Text("贵单位未附议该提案", "Your unit does not support this proposal")
+    title = Text("贵单位未附议该提案", "Your organization has not supported this proposal")
 
 
 class ProposerPromulgates(Forbidden):
@@ -152,25 +170,28 @@ class VoterExtends(Forbidden):
 
 
 class OfficerVotes(Forbidden):
-    """An officer who extended a ballot cannot vote in it for any unit. Another representative of the unit can."""
+    """An officer who extended a ballot cannot vote in it on behalf of any organization. Another representative of the
+    organization can vote instead.
+    """
 
     zh = "延长过表决的人员不得在该表决中代表任何单位投票，可由该单位的另一代表投票。"
     title = Text("您曾延长本次表决，不得投票", "You extended this ballot, so you cannot vote in it")
     who_can = Text(
-        "贵单位有投票授权的其他代表", "another representative of your unit with a mandate to vote"
+        "贵单位有投票授权的其他代表",
+        "another representative of your organization who is authorized to vote",
     )
 
 
 class ExtensionNotLater(Invalid):
-    """The new last day of voting must be later than the current one."""
+    """The new voting deadline must be later than the current one."""
 
     zh = "新的投票截止日须晚于现截止日。"
-    title = Text("延期须晚于现截止日", "The new last day must be later than the current one")
+    title = Text("延期须晚于现截止日", "The new deadline must be later than the current one")
     places = ("/last_day",)
 
 
 class ExtensionTooLong(Invalid):
-    """However often a ballot is extended, it must end by ``latest_on``.
+    """The ballot must end by ``latest_on``, no matter how many times it is extended.
 
     The rule ``ballot.extension_term`` sets this limit.
     """
@@ -188,41 +209,42 @@ class VotingNotOpen(Conflict):
 
 
 class VotingClosed(Conflict):
-    """The ballot is closed. Votes were possible until ``closes_at``."""
+    """The ballot is closed. Voting ended at ``closes_at``."""
 
     zh = "表决已经结束，投票截止时间为 ``closes_at``。"
     title = Text("表决已经结束", "The ballot is closed")
 
 
 class NotOnTheRoll(Forbidden):
-    """Your unit was not a member when the ballot opened, or its membership has ended since."""
+    """Your organization was not a member when the ballot opened, or its membership has since ended."""
 
     zh = "表决开始时贵单位不是成员，或者其后已经退出。"
-    title = Text("不在本次表决的名册上", "Your unit is not on the roll of this ballot")
-    who_can = Text("表决开始时的成员单位", "the units that were members when the ballot opened")
+    title = Text("不在本次表决的名册上", "Your organization is not eligible to vote in this ballot")
+    who_can = Text("表决开始时的成员单位", "organizations that were members when the ballot opened")
 
 
 class RosterNotReady(Conflict):
-    """The service is rebuilding its copy of the register of members, which is still incomplete. Try again later."""
+    """The service is rebuilding its copy of the member register. Try again later."""
 
     zh = "本服务正在重建成员登记册副本，请稍后重试。"
-    title = Text("成员名册尚未就绪", "The register of members is not ready yet")
+    title = Text("成员名册尚未就绪", "The member register is not ready yet")
 
 
 class OtherProposalFirst(Conflict):
-    """Another proposal changes the same paragraph or rule. Its ballot is not counted yet, or it got more votes.
+    """Another proposal changes the same paragraph or rule, and its ballot either has not been counted yet or received
+    more votes in favor. In a tie, the proposal that was submitted first takes precedence.
 
-    ``proposal_id`` is that proposal. With equal votes, the one that was proposed first counts.
+    ``proposal_id`` identifies the other proposal.
     """
 
     zh = (
         "另一提案修改同一款或同一规则，其表决尚未计票，或者赞成票更多。票数相同的，以先提出的为准。"
     )
-    title = Text("须待另一提案的结果", "Another proposal comes first")
+    title = Text("须待另一提案的结果", "Another proposal must be resolved first")
 
 
 class UnknownProposalOfRoll(Conflict):
-    """The membership service certified a roll for a proposal that does not exist."""
+    """The membership service certified a voter roll for a proposal that does not exist."""
 
     zh = "成员服务为不存在的提案核定了名册。"
-    title = Text("名册所属的提案不存在", "The proposal of this roll does not exist")
+    title = Text("名册所属的提案不存在", "The proposal for this voter roll does not exist")

@@ -1,4 +1,4 @@
-"""The tables of proposals, supporters, objections, rolls and votes."""
+"""Database tables for proposals, supporters, objections, voter rolls and votes."""
 
 from sqlalchemy import (
     ARRAY,

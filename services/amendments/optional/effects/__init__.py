@@ -1,4 +1,4 @@
-"""The effects of a rule: what the rules of a proposal would have done in the association's own past.
+"""Simulation of a proposal's rule changes on the association's past events.
 
-Members read it before they vote. It stores nothing and decides nothing.
+The results inform members before they vote. This package stores nothing and affects no decision.
 """

@@ -1,4 +1,4 @@
-"""The convention in other formats than JSON: Markdown, Akoma Ntoso, and text with the marks of an import.
+"""Exports of the convention in formats other than JSON: Markdown, Akoma Ntoso, and plain text with import markup.
 
-``GET /v1/convention`` sends the one that ``Accept`` names.
+``GET /v1/convention`` selects the format from the ``Accept`` header.
 """

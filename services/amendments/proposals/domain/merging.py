@@ -1,19 +1,26 @@
-"""Joins two changes of one wording. A paragraph is the smallest part, because two right words can make one wrong sentence."""
+"""Three-way merge of two changes to the same provision's text.
+
+The unit of merging is the paragraph, because two individually correct word changes can combine into a wrong sentence.
+"""
 
 from collections import defaultdict
 from difflib import SequenceMatcher, get_close_matches
 
 NEARBY = 10
-"""Among so many old paragraphs, a rewritten one is looked for."""
+"""Number of original paragraphs to search when matching a rewritten paragraph to its original."""
 
 Edits = dict[int, list[str]]
-"""New paragraphs by their place: ``2 * n`` is the gap before paragraph ``n``, and ``2 * n + 1`` is that paragraph."""
+"""New paragraphs keyed by position.
+
+``2 * n`` is the gap before paragraph ``n``, and ``2 * n + 1`` is that paragraph.
+"""
 
 
 def joined(origin: str | None, ours: str | None, theirs: str | None) -> str | None:
-    """``ours`` with what ``theirs`` changes in ``origin``. New paragraphs of both at one place follow each other.
+    """Merge the changes that ``ours`` and ``theirs`` make to ``origin``, paragraph by paragraph.
 
-    None if a text is missing, if both change or write the same paragraph, or if no paragraph is left.
+    If both insert paragraphs at the same position, ours come first. Returns None if a text is missing, if both sides
+    change or add the same paragraph, or if no paragraph remains.
     """
     if origin is None or ours is None or theirs is None:
         return None
@@ -45,7 +52,10 @@ def _edits(old: list[str], new: list[str]) -> Edits:
 
 
 def _replaced(old: list[str], new: list[str]) -> list[int]:
-    """For each new paragraph, the old one in whose place it stands: a similar one, or else by counting."""
+    """Return, for each paragraph in ``new``, the index of the paragraph in ``old`` that it replaces.
+
+    Paragraphs are matched by similarity or, if none are similar, by position.
+    """
     places, at, found = [], 0, False
     for paragraph in new:
         if similar := get_close_matches(paragraph, old[at : at + NEARBY], 1):

@@ -1,4 +1,7 @@
-"""Who waits for whom among proposals that collide, and which first days an officer can choose. No officer decides what becomes law."""
+"""The order of precedence among conflicting proposals, and the range of effective dates that an officer can choose.
+
+These rules ensure that no officer can decide which amendment becomes part of the convention.
+"""
 
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import date, datetime, timedelta
@@ -19,7 +22,11 @@ ADOPTED, CLOSED, OPEN = ProposalStatus.ADOPTED, ProposalStatus.CLOSED, ProposalS
 def rivals_among(
     proposal: Proposal, running: Sequence[Proposal], of: Mapping[str, Amendment], latest: Base
 ) -> list[Proposal]:
-    """Those that collide with ``proposal``: each alone, or else the stronger adopted ones together. ``of``: the amendments by id."""
+    """Return the proposals in ``running`` that conflict with ``proposal``.
+
+    ``of`` maps proposal ids to their amendments. If no single proposal conflicts, an adopted proposal can still
+    conflict with all higher-ranked adopted proposals combined. In that case, all of those are returned.
+    """
     mine = of[proposal.id]
     rivals = [one for one in running if one.id != proposal.id and mine.collides(of[one.id], latest)]
     if rivals or proposal.status is not ADOPTED or not mine.fits(latest):
@@ -32,14 +39,18 @@ def rivals_among(
 
 
 def first_of(proposal: Proposal, rivals: Iterable[Proposal], now: datetime) -> Proposal | None:
-    """The strongest of ``rivals`` that must have its result before ``proposal`` can be promulgated or its ballot can open."""
+    """Return the highest-ranked of ``rivals`` that ``proposal`` must wait for, or None.
+
+    The rival must be resolved before ``proposal`` can be promulgated or its ballot can open.
+    """
     return min((r for r in rivals if _waits(proposal, r, now)), key=_rank, default=None)
 
 
 def _waits(proposal: Proposal, rival: Proposal, now: datetime) -> bool:
-    """Ballots that are open together compete. No ballot opens on a text that the members have decided to change.
+    """Check whether ``proposal`` must wait for the conflicting proposal ``rival``.
 
-    What is adopted without votes gives way to each proposal.
+    Ballots that are open at the same time compete by number of votes. No ballot opens on a text that the members have
+    already decided to change. A change adopted without votes yields to every other proposal.
     """
     status = rival.status_at(now)
     if proposal.status is not ADOPTED:
@@ -51,9 +62,11 @@ def _waits(proposal: Proposal, rival: Proposal, now: datetime) -> bool:
 
 
 def gives_way(entered: Proposal, rival: Proposal) -> bool:
-    """Whether a change without a ballot waits for ``rival``. Nobody can recount it, so it never beats or ends a called ballot.
+    """Check whether a change recorded without a ballot (``entered``) must wait for the conflicting proposal ``rival``.
 
-    A misprint also waits for a proposal that seeks supporters. A meeting does not, or one member could hold it up for ever.
+    Such a change cannot be recounted, so it never wins against or ends a called ballot. A misprint correction also
+    waits for a proposal that is still gathering supporters. A meeting's decision does not, because one member could
+    otherwise delay it indefinitely.
     """
     if rival.status is ProposalStatus.GATHERING:
         return bool(entered.entry and entered.entry.meeting is None)
@@ -61,32 +74,32 @@ def gives_way(entered: Proposal, rival: Proposal) -> bool:
 
 
 def _rank(proposal: Proposal) -> tuple[int, datetime, str]:
-    """More votes come first, and then what was proposed first."""
+    """Return the sort key for conflicting proposals: most votes in favor first, then earliest submission."""
     return -proposal.votes, proposal.created_at, proposal.id
 
 
 def wait(proposal: Proposal, until: datetime, now: datetime, zone: ZoneInfo) -> None:
-    """Move the end of the present stage, because ``proposal`` waits for another one."""
+    """Postpone the end of a proposal's current stage to ``until``, while it waits for another proposal."""
     proposal.due_at, proposal.updated_at = until, now
     proposal.version += 1
     if proposal.status is ADOPTED:
         proposal.promulgate_by = civil_day(until - until.resolution, zone)
     else:
-        proposal.roll = None  # units can join and leave until the ballot opens
+        proposal.roll = None  # Members can join and leave until the ballot opens.
 
 
 def what_waits(proposal: Proposal) -> Literal["ballot", "objections", "promulgation"]:
-    """What members had expected at the end of the present stage."""
+    """Return the name of the step that is delayed when the current stage of ``proposal`` is postponed."""
     if proposal.status is ADOPTED:
         return "promulgation"
     return "objections" if proposal.awaits_objections else "ballot"
 
 
 def first_days(proposal: Proposal, today: date, rulebook: Rulebook) -> tuple[date, date]:
-    """The earliest and the latest day on which an adopted amendment can come into force.
+    """Return the earliest and latest dates on which an adopted amendment can take effect.
 
-    A day that the proposal names is binding. Otherwise, the two-person rule keeps one officer from delaying the amendment
-    beyond the day on which it would take effect automatically.
+    A date specified in the proposal is binding. Otherwise, if two-person approval is enabled, a single officer cannot
+    delay the amendment beyond the date on which it would take effect automatically.
     """
     if decided := proposal.draft.in_force_on:
         return max(decided, today), max(decided, today)

@@ -1,4 +1,4 @@
-"""Votes and their hash chain, which shows whether a vote was changed, removed, added or moved later (Art. 27)."""
+"""Votes and their hash chain, which reveals whether a vote was later changed, removed, added or reordered (Art. 27)."""
 
 import hashlib
 from dataclasses import dataclass
@@ -10,7 +10,7 @@ SALT_BYTES = 16
 
 
 class Choice(StrEnum):
-    """The choices in a ballot. Only ``for`` counts as consent."""
+    """The choices in a ballot. Only `for` counts toward the required majority."""
 
     FOR = "for"
     AGAINST = "against"
@@ -19,11 +19,12 @@ class Choice(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Vote:
-    """A vote that a representative cast for a unit.
+    """A vote that a representative cast on behalf of a member.
 
-    ``mandate``: the id (``rep_…``) of the representative's mandate. ``leaf``: SHA-256 of the other fields of the vote and of
-    ``VoteChain.opening``. So the receipt of a vote also proves the question, the rule and the roll. ``salt``: 16 random
-    bytes, without which the choice could be guessed from the leaf.
+    - ``mandate``: the id (``rep_…``) of the representative's authorization.
+    - ``salt``: 16 random bytes, without which the choice could be guessed from the leaf.
+    - ``leaf``: the SHA-256 of the vote's other fields and ``VoteChain.opening``. A vote's receipt therefore also proves
+      the question, the majority rule and the voter roll.
     """
 
     unit: str
@@ -44,10 +45,11 @@ class Link:
 
 
 class VoteChain:
-    """The state of a ballot's hash chain after its last vote. It is all that is needed to add the next vote.
+    """The current state of a ballot's hash chain, which is all that is needed to append the next vote.
 
-    ``opening``: SHA-256 of the question, the rule and the roll. ``head``: the head after the last vote, or ``opening``
-    before the first vote. ``acted_at``: the instant of the last vote.
+    - ``opening``: the SHA-256 of the question, the majority rule and the voter roll.
+    - ``head``: the chain's hash after the last vote, or ``opening`` before the first vote.
+    - ``acted_at``: the time of the last vote.
     """
 
     def __init__(
@@ -59,11 +61,14 @@ class VoteChain:
         self.acted_at = acted_at
 
     def instant(self, now: datetime) -> datetime:
-        """The instant for a vote that is cast ``now``: never before that of the last vote, even if a clock was set back."""
+        """Return the timestamp for a vote cast at ``now``.
+
+        It never precedes the timestamp of the last vote, even if a clock was set back.
+        """
         return now if self.acted_at is None else max(now, self.acted_at)
 
     def add(self, unit: str, choice: Choice, acted_at: datetime, mandate: str, salt: bytes) -> Link:
-        """Add a vote to the end of the chain."""
+        """Append a vote to the hash chain and return the new link."""
         leaf = leaf_of(self.opening, unit, choice, acted_at, mandate, salt)
         self.sequence += 1
         self.acted_at = acted_at
@@ -74,10 +79,10 @@ class VoteChain:
 def leaf_of(
     opening: bytes, unit: str, choice: Choice, acted_at: datetime, mandate: str, salt: bytes
 ) -> bytes:
-    """SHA-256 of the canonical JSON of a vote.
+    """Return the SHA-256 of a vote's canonical JSON.
 
-    The JSON is built with an f-string, which is six times as fast. This is safe because all values are ASCII without quotes
-    and the names are sorted.
+    The JSON is built with an f-string, which is six times as fast as serializing it. This is safe because all values
+    are ASCII without quotes and the keys are already sorted.
     """
     return hashlib.sha256(
         (
@@ -90,8 +95,8 @@ def leaf_of(
 
 @lru_cache(maxsize=16)
 def instant_text(instant: datetime) -> str:
-    """An instant in the format for hashing: UTC with six decimals and ``Z``.
+    """Format a timestamp for hashing: ISO 8601 in UTC, with six decimal places and a ``Z`` suffix.
 
-    Votes of one batch have the same instant, so the text is cached.
+    The result is cached because all votes in a batch have the same timestamp.
     """
     return instant.astimezone(UTC).isoformat(timespec="microseconds").replace("+00:00", "Z")

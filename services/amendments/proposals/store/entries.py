@@ -1,4 +1,4 @@
-"""Queries on changes without a ballot and on objections to them."""
+"""SQL queries for changes made without a ballot and for objections to them."""
 
 from collections.abc import Sequence
 from datetime import date
@@ -9,7 +9,7 @@ from shared.kernel.terms import start_of
 
 
 async def members_on(db: Reader, day: date) -> int:
-    """The number of units that were members on a day."""
+    """Return the number of organizations that were members on ``day``."""
     count: int = await db.value(
         """
         SELECT count(DISTINCT member_id) FROM roster_periods
@@ -22,7 +22,10 @@ async def members_on(db: Reader, day: date) -> int:
 
 
 async def is_voted_on_since(db: Reader, touched: Sequence[str], day: date) -> bool:
-    """Whether a ballot or a meeting after a day has changed one of these provisions or rules, or a ballot has refused a meeting's change."""
+    """Check whether the members decided on any of the ``touched`` provisions or rules after ``day``.
+
+    A decision is a change adopted by a ballot or a meeting, or a ballot that rejected a meeting's change.
+    """
     found: bool = await db.value(
         """
         SELECT EXISTS (
@@ -38,7 +41,7 @@ async def is_voted_on_since(db: Reader, touched: Sequence[str], day: date) -> bo
 
 
 async def add_objection(tx: Transaction, proposal_id: str, member_id: str, by: Subject) -> None:
-    """Store the objection of a member. A second one changes nothing."""
+    """Store a member's objection to a proposal. A repeated objection is ignored."""
     await tx.run(
         """
         INSERT INTO objections (proposal_id, period_id, member_id, objected_by, objected_at)
@@ -53,7 +56,7 @@ async def add_objection(tx: Transaction, proposal_id: str, member_id: str, by: S
 
 
 async def remove_objection(tx: Transaction, proposal_id: str, member_id: str) -> None:
-    """Delete the objection of a member, if it has one."""
+    """Delete a member's objection to a proposal, if there is one."""
     await tx.run(
         "DELETE FROM objections WHERE proposal_id = :id AND member_id = :member_id",
         id=proposal_id,
@@ -62,7 +65,7 @@ async def remove_objection(tx: Transaction, proposal_id: str, member_id: str) ->
 
 
 async def objectors(db: Reader, proposal_id: str) -> tuple[str, ...]:
-    """The members that object. A unit that has left since does not count."""
+    """Return the ids of the members that object to a proposal, excluding those that have since left."""
     rows = await db.rows(
         """
         SELECT member_id FROM objections JOIN roster_periods USING (period_id, member_id)

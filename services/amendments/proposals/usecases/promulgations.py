@@ -1,4 +1,4 @@
-"""Promulgates adopted amendments as new versions of the convention, with or without an officer (Art. 26, 27, 31)."""
+"""Manual and automatic publication of adopted amendments as new versions of the convention (Art. 26, 27, 31)."""
 
 from datetime import date
 
@@ -36,10 +36,10 @@ from shared.kernel.versions import Expected
 async def promulgate(
     tx: Transaction, proposal_id: str, actor: Actor, in_force_on: date | None, expected: Expected
 ) -> Proposal:
-    """Publish an adopted amendment before it takes effect by itself.
+    """Publish an adopted amendment at a secretary's request, before it would take effect automatically.
 
-    ``in_force_on`` is by default the day that the members decided, or today. Raises NotAllowedNow, ProposerPromulgates,
-    OtherProposalFirst, BackDated and InForceTooLate.
+    ``in_force_on`` defaults to the date specified in the proposal, or to today. Raises ``NotAllowedNow``,
+    ``ProposerPromulgates``, ``OtherProposalFirst``, ``BackDated`` or ``InForceTooLate``.
     """
     await convention.lock_convention(tx)
     proposal = await proposals.lock_proposal(tx, proposal_id)
@@ -57,7 +57,10 @@ async def promulgate(
 
 
 async def take_effect(tx: Transaction, proposal: Proposal) -> bool:
-    """Publish a locked amendment whose last day is over, unless another one comes first. Returns False if nothing was done."""
+    """Publish an adopted amendment after its publication deadline, unless a conflicting proposal takes precedence.
+
+    ``proposal`` must be locked. Returns False if nothing was done.
+    """
     if other := await waited_for(tx, proposal):
         return await postpone(tx, proposal, other)
     if await is_overtaken(tx, proposal):
@@ -70,14 +73,20 @@ async def take_effect(tx: Transaction, proposal: Proposal) -> bool:
 
 
 async def publish_by_itself(tx: Transaction, proposal: Proposal) -> None:
-    """Publish a locked amendment that waits for no other one. It begins on its first possible day."""
+    """Publish an adopted amendment with its earliest possible effective date.
+
+    ``proposal`` must be locked and must not be waiting for another proposal.
+    """
     promulgation = await _promulgation(tx, proposal)
     first, _ = first_days(proposal, tx.today, await rulebook_in_force(tx))
     await _publish(tx, proposal, promulgation, promulgation.first_day(first))
 
 
 async def renew_term(tx: Transaction, proposal: Proposal) -> None:
-    """Give a new term to a locked amendment that an earlier release left unpublished, so that it surprises nobody."""
+    """Start a new publication period for an adopted amendment that an earlier release left unpublished.
+
+    This keeps the amendment from taking effect without warning. ``proposal`` must be locked.
+    """
     rulebook = await convention.get_rulebook(tx, proposal.rule.basis.rulebook_version)
     proposal.await_promulgation(rulebook, tx.now, tx.now, tx.zone)
     proposal.version += 1
@@ -86,19 +95,22 @@ async def renew_term(tx: Transaction, proposal: Proposal) -> None:
 
 
 async def remind_secretary(tx: Transaction, proposal: Proposal) -> None:
-    """Ask for the promulgation of an adopted amendment, if it can be promulgated."""
+    """Remind the secretary to publish an adopted amendment, unless it is waiting for a conflicting proposal."""
     if not await waited_for(tx, proposal):
         due = {**title_of(proposal), "due_on": proposal.promulgate_by}
         await tx.publish(ProposalPromulgationDue.model_validate(due))
 
 
 async def waited_for(tx: Transaction, proposal: Proposal) -> Proposal | None:
-    """The proposal that must have its result before ``proposal`` can go on, or None."""
+    """Return the conflicting proposal that must be resolved before ``proposal`` can proceed, or None."""
     return first_of(proposal, await rivals_of(tx, proposal), tx.now)
 
 
 async def postpone(tx: Transaction, proposal: Proposal, other: Proposal) -> bool:
-    """Let the stage of a locked proposal end with that of ``other``, and tell the members. Returns False if that is due itself."""
+    """Postpone the deadline of the locked ``proposal`` to that of ``other``, and notify the members.
+
+    Returns False, and changes nothing, if ``other`` has no deadline in the future.
+    """
     if other.due_at is None or other.due_at <= tx.now:
         return False
     wait(proposal, other.due_at, tx.now, tx.zone)
@@ -127,7 +139,7 @@ async def _promulgation(tx: Transaction, proposal: Proposal) -> Promulgation:
 async def _publish(
     tx: Transaction, proposal: Proposal, promulgation: Promulgation, day: date
 ) -> None:
-    """Publish the versions with the amendment, and end the proposals that collide with it."""
+    """Publish the versions of the convention that contain the amendment, and end conflicting proposals."""
     latest = promulgation.latest
     rulebook = rulebook_with(latest.rulebook, proposal.draft.rule_changes, BY_BALLOT)
     if rulebook is not latest.rulebook:

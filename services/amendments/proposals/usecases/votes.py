@@ -1,4 +1,4 @@
-"""Voting. Votes that arrive at about the same time for one ballot are stored in one transaction."""
+"""The use case for casting votes. Concurrent votes in the same ballot are stored in a single transaction."""
 
 import secrets
 from collections.abc import Sequence
@@ -15,7 +15,7 @@ from shared.kernel.errors import NotFound, Refusal
 
 @dataclass(frozen=True, slots=True)
 class Cast:
-    """A request of a representative to vote for a unit."""
+    """A representative's request to cast a vote on behalf of a member."""
 
     actor: Actor
     choice: Choice
@@ -23,7 +23,11 @@ class Cast:
 
 @dataclass(frozen=True, slots=True)
 class Receipt:
-    """The receipt of a vote. ``opening`` is the hash of the question, the rule and the roll, and is part of the leaf."""
+    """The receipt for a vote.
+
+    ``opening`` is the hash of the ballot's question, majority rule and voter roll, and is included in the vote's leaf
+    hash.
+    """
 
     vote: Vote
     opening: bytes
@@ -32,10 +36,10 @@ class Receipt:
 async def take_votes(
     tx: Transaction, proposal_id: str, casts: Sequence[Cast]
 ) -> Sequence[Receipt | Refusal]:
-    """Store votes in order. Returns a receipt or a refusal for each of them.
+    """Validate and store a batch of votes in order, and return a receipt or an error for each.
 
-    Only the last vote of a unit counts. If a unit repeats its current choice, nothing is stored, and the receipt is the
-    same.
+    Only a member's last vote counts. If a member repeats its current choice, nothing is stored and the same receipt is
+    returned.
     """
     try:
         ballot = await votes.lock_ballot(tx, proposal_id)
@@ -54,9 +58,10 @@ async def take_votes(
 
 
 class _Batch:
-    """The votes of one transaction.
+    """Collector for the votes that are stored in one transaction.
 
-    ``entered``: the new votes, each with the person who voted. ``replaced``: the sequences of votes that no longer count.
+    ``entered`` holds the new votes, each with the person who cast it. ``replaced`` holds the sequence numbers of the
+    votes that they supersede.
     """
 
     def __init__(self, ballot: LockedBallot) -> None:
@@ -68,7 +73,7 @@ class _Batch:
         self.replaced: set[int] = set()
 
     def take(self, unit: str, by: Subject, voter: Voter, choice: Choice) -> Receipt | Refusal:
-        """Check one vote and add it to the batch. Returns the receipt or the refusal."""
+        """Validate a vote and add it to the batch. Return its receipt, or the error if the vote is rejected."""
         chain = self._ballot.chain
         if voter.mandate_id is None:
             return NotFound()
@@ -94,7 +99,7 @@ class _Batch:
 
 
 def _why_closed(ballot: LockedBallot) -> Refusal | None:
-    """The refusal if nobody can vote at this instant, otherwise None."""
+    """Return the error that currently prevents all voting in this ballot, or None if votes are accepted."""
     try:
         ballot.proposal.check_takes_votes(ballot.at)
     except Refusal as refusal:
