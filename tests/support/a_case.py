@@ -1,4 +1,4 @@
-"""A violation case for the tests of the service cases, and who acts in it."""
+"""Helper that takes a violation case through its steps in tests of the cases service."""
 
 from typing import Any
 
@@ -14,7 +14,10 @@ LATEST = {"If-Match": "*"}
 
 
 class Case:
-    """A case against the unit C, which officer 1 investigates, officer 2 decides and officer 3 reviews. Officer 5 opened it."""
+    """A violation case under test, by default against the member at index ``C``.
+
+    Officer 5 opens the case, officer 1 investigates, officer 2 decides and officer 3 reviews the decision.
+    """
 
     def __init__(self, office: CaseOffice, path: str) -> None:
         self.office = office
@@ -23,7 +26,9 @@ class Case:
 
     @classmethod
     async def opened(cls, office: CaseOffice, respondent: int = C, **but: Any) -> "Case":
-        """A new case. ``but`` replaces fields of the request."""
+        """Open a new violation case against the member at index ``respondent``. ``overrides`` replaces request
+        fields.
+        """
         opening = {
             **STATEMENT,
             "respondent": office.units[respondent],
@@ -35,11 +40,10 @@ class Case:
 
     @property
     def id(self) -> str:
-        """Its id."""
         return self.path.rpartition("/")[2]
 
     async def do(self, caller: Any, action: str, body: Any = None, expect: int = 200) -> Any:
-        """Take an action on the case."""
+        """POST ``action`` to the case as ``caller``, assert the status ``expect`` and return the response body."""
         return await caller.post(
             f"{self.path}/{action}", body or STATEMENT, expect=expect, headers=LATEST
         )
@@ -47,21 +51,24 @@ class Case:
     async def as_officer(
         self, number: int, action: str, body: Any = None, expect: int = 200
     ) -> Any:
-        """Take an action on the case as an officer."""
+        """POST ``action`` to the case as the case officer with this number, and return the response body."""
         return await self.do(self.office.officer(number), action, body, expect)
 
     async def take(self, number: int, capacity: str, expect: int = 200) -> Any:
-        """Assign the case to an officer."""
+        """Assign the case to the officer with this number, in a role (``capacity``) such as investigator or decider."""
         body = {"capacity": capacity, **NO_CONFLICT}
         return await self.as_officer(number, "assignment", body, expect)
 
     async def serve(self) -> None:
-        """Let officer 1 investigate the case and serve the allegations."""
+        """Assign officer 1 as the investigator and serve the allegations on the respondent."""
         await self.take(1, "investigator")
         await self.as_officer(1, "service")
 
     async def decide(self, measure: str | None, found: Any = None) -> None:
-        """Serve and decide the case, after the respondent was heard."""
+        """Take the case through service, response and findings to a decision with the sanction ``measure``.
+
+        ``found`` replaces the investigator's default finding.
+        """
         await self.serve()
         await self.do(self.unit, "response", HEARD)
         await self.as_officer(1, "findings", {**FINDINGS, "findings": [found or finding(1)]})
@@ -70,12 +77,12 @@ class Case:
         await self.as_officer(2, "decision", {**STATEMENT, "measure": measure})
 
     async def publish(self, zh: str = "结果。", by: int = 2, **more: Any) -> Any:
-        """Publish the result as the officer ``by``, by default the decider. Returns it."""
+        """Publish the case result as officer number ``by`` (by default the decider) and return the published result."""
         await self.as_officer(by, "publication", {"text": {"zh": zh}, **more})
         return (await self.office.officer(5).get("/v1/case-results"))["items"][0]
 
     async def term(self, word: str) -> tuple[str, str]:
-        """The last day and the status of a deadline, as the respondent sees them."""
+        """Return the due date and status of the deadline ``violation.<name>_term``, as the respondent sees them."""
         deadlines = (await self.unit.get(self.path))["deadlines"]
         return next(
             (d["due_on"], d["status"]) for d in deadlines if d["rule"] == f"violation.{word}_term"

@@ -1,4 +1,4 @@
-"""A successful request for each operation of the agendas and reports, which all services have."""
+"""Factories of valid requests for the agenda, calendar, statistics and personal data operations of every service."""
 
 import secrets
 from collections.abc import Awaitable, Callable, Iterator
@@ -9,7 +9,7 @@ Factory = Callable[[World], Awaitable[Request]]
 
 
 def agenda_requests(service: str) -> Iterator[tuple[str, Factory]]:
-    """The names of the operations of ``service``, each with its request."""
+    """Yield the operation id and request factory of each agenda, calendar, statistics and personal data operation."""
     agenda = f"/v1/{service}-agenda"
 
     async def read(_: World) -> Request:

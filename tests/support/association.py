@@ -1,4 +1,4 @@
-"""Callers for tests of whole cases: members, officers and mediators, who use the suite only over HTTP."""
+"""Helpers for end-to-end scenarios in which members, officers and mediators use the suite only over HTTP."""
 
 import itertools
 from collections.abc import AsyncIterator, Sequence
@@ -18,23 +18,23 @@ _CSV = {"Content-Type": "text/csv"}
 
 
 class Scenario(Association):
-    """The association of one test."""
+    """The members and officers of one end-to-end test, with shortcuts for common API calls."""
 
     def public(self) -> Caller:
-        """A caller without a token."""
+        """Return an anonymous API client."""
         return Caller(self._http)
 
     def person(self) -> Caller:
-        """A signed-in person who does not act for a member."""
+        """Return an API client for a signed-in person who does not represent a member."""
         return self.as_(f"person-{self.units[0]}")
 
     async def inbox(self, place: int, kind: str = "cases.") -> list[dict[str, Any]]:
-        """The notices of the unit at ``place`` about cases, the oldest first."""
+        """Return the inbox notices of the member at index ``place`` whose kind starts with ``kind``, oldest first."""
         notices = await self.unit(place).pages("/v1/inbox")
         return [n for n in reversed(notices) if n["kind"].startswith(kind)]
 
     async def amend(self, provision: str) -> None:
-        """Amend a provision of the convention by a ballot in which all members vote in favour."""
+        """Amend a provision of the convention: propose a change, have all members vote for it, and publish it."""
         secretary = self.holder(Role.SECRETARY)
         base = (await secretary.get("/v1/convention"))["version"]["version"]
         change = {"kind": "replace", "id": provision, "texts": {"zh": f"第{base}版之后的新条文。"}}
@@ -55,19 +55,19 @@ class Scenario(Association):
         await other.post(f"{path}/promulgation", {})
 
     async def docket(self, caller: Caller, matter: dict[str, Any]) -> list[dict[str, Any]]:
-        """The docket entries that ``caller`` can see."""
+        """Return the entries of the matter's docket (its history) that ``caller`` can see."""
         return await caller.pages(f"{path_of(matter)}/docket")
 
     async def do(
         self, caller: Caller, matter: dict[str, Any], action: str, expect: int = 200, **body: Any
     ) -> dict[str, Any]:
-        """Do an action on a matter."""
+        """Perform ``action`` on a matter as ``caller``, assert the status ``expect`` and return the response body."""
         done: dict[str, Any] = await caller.act(matter, action, body or None, expect)
         return done
 
 
 async def with_convention(suite: Suite) -> None:
-    """Import the convention that comes with the suite, if none has been imported."""
+    """Import the bundled reference convention, unless a convention has already been imported."""
     secretary = Caller(suite.http, suite.issuer.token(sub="secretary", roles=[Role.SECRETARY]))
     convention = await secretary.ask("GET", "/v1/convention")
     if not (await secretary.get("/v1/convention/versions"))["items"]:
@@ -75,13 +75,13 @@ async def with_convention(suite: Suite) -> None:
 
 
 def scenario_of(suite: Suite, units: Sequence[str]) -> Scenario:
-    """The association with these members. Its officers are not those of other tests."""
+    """Return a ``Scenario`` for these member ids, with officers that no other test shares."""
     return Scenario(suite.http, suite.issuer, units, suite.advance, staff=f"-{units[0]}")
 
 
 @asynccontextmanager
 async def association(suite: Suite, members: int = 5) -> AsyncIterator[Scenario]:
-    """Import new members and wait until all services know them."""
+    """Import new members, wait until the services have received them, and yield a ``Scenario`` for them."""
     registrar = Caller(suite.http, suite.issuer.token(sub="registrar", roles=[Role.REGISTRAR]))
     before = (await registrar.get("/v1/register"))["register_version"]
     rows = invented_member_list(members, seed=next(_LISTS))

@@ -1,4 +1,4 @@
-"""A successful request for each operation on the association's name, seal and mailbox."""
+"""Factories of valid requests for the operations on the association's name, emblem (``seal``) and mailbox."""
 
 import io
 
@@ -9,7 +9,7 @@ from tests.support.world import Request, Who, World
 
 
 def picture(shade: int = 155) -> bytes:
-    """A real PNG file. Each ``shade`` of red gives another one."""
+    """Return a valid PNG image. Each ``shade`` of red produces a different file."""
     file = io.BytesIO()
     segno.make_qr("seal").save(file, kind="png", scale=4, dark=(shade, 0, 0))
     return file.getvalue()

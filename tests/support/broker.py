@@ -28,7 +28,7 @@ _START_SECONDS = 120.0
 _STOP_SECONDS = 15.0
 _SETTLE_SECONDS = 3.0
 
-# The configuration is an Erlang term, because RabbitMQ takes a second at each start to convert a rabbitmq.conf.
+# The configuration is an Erlang term, because converting a rabbitmq.conf adds a second to each start.
 _CONFIG = """\
 [{{rabbit, [{{tcp_listeners, [{{"127.0.0.1", {port}}}]}}, {{disk_free_limit, 1000000}},
            {{cluster_nodes, {{[{first}], disc}}}}]}},
@@ -41,13 +41,14 @@ _GUARD = 'read -r _; kill -s KILL -- "-$1" "-$2"; rm -rf "$3" || rm -rf "$3"'
 
 
 class RabbitUnavailable(RuntimeError):
-    """The node cannot be started. The message has the reason."""
+    """Raised when the RabbitMQ node cannot be started or is not running."""
 
 
 class RabbitNode:
-    """A RabbitMQ node with the user guest and the password guest. It takes 5 to 10 seconds to start.
+    """A RabbitMQ node with the credentials guest/guest. It takes 5 to 10 seconds to start.
 
-    ``management``: it also has the management API, and takes longer. ``joins``: a running node whose cluster it joins.
+    ``management`` enables the management API, which makes startup slower. ``joins`` is a running node whose cluster
+    this node joins.
     """
 
     def __init__(self, *, management: bool = False, joins: "RabbitNode | None" = None) -> None:
@@ -63,28 +64,28 @@ class RabbitNode:
 
     @property
     def url(self) -> str:
-        """The node's URL. It stays the same from the first ``start()`` until ``stop()``."""
+        """The node's AMQP URL. It stays the same from the first ``start()`` until ``stop()``."""
         return f"amqp://guest:guest@127.0.0.1:{self._port}/"
 
     @property
     def management_url(self) -> str:
-        """The URL of its management API."""
+        """The URL of the node's management API."""
         return f"http://guest:guest@127.0.0.1:{self._management_port}"
 
     @property
     def is_running(self) -> bool:
-        """True until the node ends or is killed."""
+        """Whether the node's process is running."""
         return self._server is not None and self._server.poll() is None
 
     @property
     def pids(self) -> list[int]:
-        """The ids of the running processes: the node and its port mapper."""
+        """The process ids of the node and its port mapper (epmd)."""
         return [process.pid for process in (self._server, self._epmd) if process is not None]
 
     def start(self) -> None:
-        """Start the node and wait until it accepts connections. After ``kill()`` it still has its data.
+        """Start the node, unless it is running, and wait until it accepts connections.
 
-        Does nothing if it already runs. Raises RabbitUnavailable.
+        Data from before a ``kill()`` is preserved. Raise ``RabbitUnavailable`` if the node does not start.
         """
         if self.is_running:
             return
@@ -108,8 +109,8 @@ class RabbitNode:
     def kill(self) -> None:
         """Crash the node with SIGKILL. ``start()`` restores it from its data on disk.
 
-        First waits up to three seconds until new quorum queues are registered on disk. RabbitMQ does that only after it has
-        confirmed them, and an unregistered queue never works again after a crash.
+        First waits up to three seconds until new quorum queues are registered on disk. RabbitMQ does that only after it
+        has confirmed them, and an unregistered queue never works again after a crash.
         """
         deadline = time.monotonic() + _SETTLE_SECONDS
         while not self._is_settled() and time.monotonic() < deadline:
@@ -117,7 +118,9 @@ class RabbitNode:
         self._end(signal.SIGKILL)
 
     def control(self, program: str, *arguments: str) -> None:
-        """Run a program of RabbitMQ for this node, such as ``rabbitmqctl``. Raises CalledProcessError."""
+        """Run a RabbitMQ command such as ``rabbitmqctl`` against this node. Raise ``CalledProcessError`` if it
+        fails.
+        """
         if self._folder is None:
             raise RabbitUnavailable("the node is not running")
         command = [self._folder / "sbin" / program, *arguments]
@@ -292,7 +295,7 @@ def _finish(process: subprocess.Popen[bytes] | None, *signals: signal.Signals) -
 
 
 def is_installed() -> bool:
-    """Whether this machine has RabbitMQ's files."""
+    """Check whether RabbitMQ is installed on this machine."""
     return _server_script() is not None
 
 
@@ -302,7 +305,7 @@ def _server_script() -> str | None:
 
 
 def _installation() -> Path:
-    """The folder with RabbitMQ's sbin and plugins."""
+    """Return RabbitMQ's installation directory, which contains ``sbin`` and ``plugins``."""
     found = _server_script()
     if found is None:
         raise RabbitUnavailable(NOT_INSTALLED)

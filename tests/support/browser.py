@@ -14,18 +14,18 @@ from services.portal.sign_in import TOKEN, TRIED
 from services.signin.signer import LIFETIME_SECONDS
 
 PROGRAMS = ("chromium-headless-shell", "chromium", "google-chrome")
-"""The first needs a quarter less time, because it has no window."""
+"""Browser executables in order of preference. The headless shell takes a quarter less time, as it has no window."""
 
 QUIET = ("--disable-quic", "--disable-background-networking", "--disable-component-update")
-"""Options that keep Chromium from calling the hosts of its maker."""
+"""Flags that stop Chromium from contacting its vendor's servers."""
 
 NO_GPU = "--disable-gpu"
-"""Otherwise it imitates a graphics card, which takes a sixth of its time."""
+"""Flag that disables software GPU emulation, which would take a sixth of Chromium's time."""
 
 
 @asynccontextmanager
 async def chromium() -> AsyncIterator[Browser]:
-    """A headless browser. Skips the test if Chromium is not installed."""
+    """Launch a headless Chromium for the duration of the block. Skip the test if it is not installed."""
     path = next(filter(None, map(shutil.which, PROGRAMS)), None)
     if path is None:
         pytest.skip("needs Chromium")
@@ -38,7 +38,7 @@ async def chromium() -> AsyncIterator[Browser]:
 
 
 async def reload_with_old_token(tab: Page, issuer: DevelopmentIssuer, sub: str) -> None:
-    """Reload a page of the portal with a token whose time is almost over. Fails if the page gets no new one."""
+    """Reload a portal page with an access token that is about to expire, and assert that the token is renewed."""
     old = issuer.token(sub=sub, now=lambda: time.time() - LIFETIME_SECONDS + 60)
     url = urljoin(tab.url, "/")
     await tab.context.clear_cookies(name=TRIED)

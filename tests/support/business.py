@@ -1,4 +1,4 @@
-"""Runs transactions that publish events. Some are rolled back, to check that only committed events are sent."""
+"""A workload of transactions that publish events. Some roll back, to check that only committed events are sent."""
 
 import asyncio
 import random
@@ -21,7 +21,7 @@ _COUNT_UP = text("UPDATE things SET n = n + 1 WHERE id = :id RETURNING n")
 
 
 class RolledBack(Exception):
-    """Rolls a transaction back."""
+    """Raised inside a transaction to roll it back."""
 
 
 async def prepare(publisher: Database, listener: Database, *, aggregates: int) -> None:
@@ -36,7 +36,10 @@ async def prepare(publisher: Database, listener: Database, *, aggregates: int) -
 async def transact(
     publisher: Database, *, transactions: int, aggregates: int, writers: int = 8
 ) -> set[Effect]:
-    """Run ``transactions`` transactions, of which 30 % are rolled back. Returns the expected effects of the others."""
+    """Run concurrent transactions that each publish an event, and roll back about 30% of them.
+
+    Return the effects that the committed transactions should have on the consumer.
+    """
     draw = random.Random(7)
     plan = [(draw.randrange(aggregates) + 1, draw.random() < 0.3) for _ in range(transactions)]
     waiting = iter(plan)
@@ -60,7 +63,7 @@ async def transact(
 
 
 async def effects(listener: Database) -> list[Effect]:
-    """The consumer's effects, in order."""
+    """Return the effects of handled events from the consumer's database, in the order they were recorded."""
     async with listener.begin() as tx:
         rows = await tx.rows(text("SELECT * FROM effects ORDER BY position"))
         return [Effect(row.aggregate_id, row.number) for row in rows]

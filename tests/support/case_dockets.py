@@ -1,4 +1,7 @@
-"""What no docket may show after a random walk (Art. 22, 23). It reads stored rows, and uses no code of the service."""
+"""Invariants that every violation case's docket (history) must satisfy after a random walk (Art. 22, 23).
+
+The checks read the stored rows and share no code with the cases service.
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
@@ -15,12 +18,18 @@ TERMS = {
     "decision": ("findings", 14),
     "reconsideration": ("decision", 15),
 }
-"""What may follow only after the respondent was heard: the entry that starts its term, and the days of the term."""
+"""Actions that are allowed only after the respondent has had the chance to be heard.
+
+Each maps to the docket action that starts the response period and the period's length in days.
+"""
 
 
 @dataclass(slots=True)
 class Held:
-    """What is held against a unit. ``provisions`` and ``findings`` are by the number of their allegation."""
+    """The allegations, findings and sanction that currently stand against a respondent.
+
+    ``provisions`` and ``findings`` are keyed by allegation number.
+    """
 
     provisions: dict[int, str] = field(default_factory=dict)
     findings: dict[int, Any] = field(default_factory=dict)
@@ -28,7 +37,9 @@ class Held:
 
     @classmethod
     def after(cls, entries: Sequence[Any]) -> "Held":
-        """The later word on an allegation counts."""
+        """Replay docket entries and return the resulting state. A later finding on an allegation replaces an earlier
+        one.
+        """
         held = cls()
         for entry in entries:
             payload = entry.details or {}
@@ -50,18 +61,18 @@ class Held:
 
     @property
     def breaches(self) -> dict[int, str]:
-        """The provisions of the proved breaches."""
+        """The violated provision of each proven breach, by allegation number."""
         proved = (n for n, f in self.findings.items() if f["breach"] and f["verified"])
         return {number: self.provisions[number] for number in proved}
 
     @property
     def has_harm(self) -> bool:
-        """True if a proved breach had an adverse effect."""
+        """Whether any proven breach had an adverse effect."""
         return any(self.findings[number]["adverse"] for number in self.breaches)
 
 
 class Docket:
-    """A violation case: its entries, and its respondents in the order in which they came."""
+    """The docket entries of a violation case, and its respondents in the order they were added."""
 
     def __init__(self, entries: Sequence[Any], people: Sequence[Any]) -> None:
         self.entries = entries
@@ -69,7 +80,7 @@ class Docket:
         self.respondents = sorted(respondents, key=lambda row: row.since)
 
     def errors(self) -> Iterator[str]:
-        """The rules that its entries break."""
+        """Yield a message for each procedural rule that the docket entries violate."""
         for entry in self.entries:
             before = self.entries[: entry.number - 1]
             if entry.action in NOT_WHILE_WAITING.split() and _waits(before, entry.entered_at):
@@ -99,7 +110,11 @@ class Docket:
             yield "a reopened case became worse before the respondent was heard"
 
     def _was_heard(self, entry: Any, start: Any, days: int) -> bool:
-        """True if the respondent had its whole term, or said that it had nothing to add. A buyer has its own before a ruling."""
+        """Check whether the respondent's response period had passed before ``entry``, or it had declared its response
+        complete.
+
+        Before a ruling, a successor that acquired the respondent gets a full period of its own.
+        """
         since = start.entered_at
         if entry.action in RULINGS:
             came = (row.since for row in self.respondents if row.since < entry.entered_at)
@@ -109,7 +124,11 @@ class Docket:
         return is_complete or entry.entered_at - since > timedelta(days=days)
 
     def faults_of_result(self, result: Any) -> Iterator[str]:
-        """An edition says what stood when it was published, and names nobody but the unit that did it."""
+        """Yield a message for each error in a published edition of the case result.
+
+        The edition must match the state of the case when it was published, and may name only the member that committed
+        the breach.
+        """
         held = Held.after([e for e in self.entries if e.entered_at <= result.published_at])
         if result.member_id != (self.respondents[0].holder if held.breaches else None):
             yield "a result names the wrong unit"
@@ -118,7 +137,9 @@ class Docket:
             yield "a result is not what stands"
 
     def faults_of_answer(self, report: Sequence[Any]) -> Iterator[str]:
-        """The docket of a report in a published case has an answer with the latest result."""
+        """Yield an error message unless the docket of ``report`` has a reply to the reporter with this case's latest
+        verdict.
+        """
         answer, publication = _last(report, "answer"), _last(self.entries, "publication")
         verdict = "breach" if Held.after(self.entries).breaches else "cleared"
         verdict = "discontinued" if _last(self.entries, "discontinuance") else verdict
@@ -133,13 +154,13 @@ def _last(entries: Sequence[Any], action: str) -> Any:
 
 
 def _reopening(entries: Sequence[Any]) -> Any:
-    """The entry that began the latest review, if an officer made it."""
+    """Return the entry that started the latest reconsideration if an officer made it, otherwise None."""
     request = _last(entries, "reconsideration-request")
     return request if request and request.capacity != "respondent" else None
 
 
 def _involved(entries: Sequence[Any]) -> set[str]:
-    """Who opened, investigated, published, reopened or ruled before."""
+    """Return the subjects of everyone who opened, investigated, published, reopened or ruled on the case."""
     parts = ("opening", "publication", "addendum", "reconsideration-request", *RULINGS)
     work = ("service", "findings")
     return {entry.subject for entry in entries if entry.action in (*parts, *work)}

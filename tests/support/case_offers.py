@@ -1,4 +1,4 @@
-"""Takes an action on a matter, and compares the answer with what the matter had offered to this caller."""
+"""Check that a matter's ``allowed_actions`` agree with what the API accepts from the same caller."""
 
 from typing import Any
 
@@ -25,16 +25,22 @@ NO_OBJECT = frozenset(
         "wrong_capacity",
     ]
 )
-"""The refusals that do not depend on what the caller writes, once it has named the right object."""
+"""Error codes which mean that the action is unavailable, whatever else the request body contains.
+
+They assume that the body names the right offer, capacity or deadline.
+"""
 
 POINTLESS = ("acceptance", "assignment", "challenge", "confirmation", "mediation-refusal")
-"""These are accepted also when they are not offered, because they change nothing."""
+"""Actions that may succeed even when they are not in ``allowed_actions``, because they then change nothing."""
 
 
 async def ask_as_offered(
     caller: Caller, path: str, action: str, body: dict[str, Any] | None
 ) -> httpx.Response:
-    """The answer to ``action``. Fails if it was offered and has no object, or if it succeeds and was not offered."""
+    """POST ``action`` to the matter at ``path``, check the outcome against ``allowed_actions`` and return the response.
+
+    Fail if a listed action is rejected as unavailable, or if an unlisted action succeeds.
+    """
     matter = (await caller.ask("GET", path)).json()
     offered = matter.get("allowed_actions", ())
     assert matter.get("next_action") in (None, *offered)
@@ -43,8 +49,8 @@ async def ask_as_offered(
         if answer.is_success or answer.json()["code"] not in NO_OBJECT:
             break
     else:
-        # The allegations that are not served, or the wait, are those of the other case.
-        # Only an outcome that adds something waits for the respondent.
+        # When joining, the unserved allegations or the suspension belong to the other case. In a reconsideration, only
+        # an outcome that adds something has to wait for the respondent.
         depends = action == "joining" or (body or {}).get("outcome") == "replaced"
         assert action not in offered or depends, f"{action} of {matter}: {answer.text}"
     assert answer.is_error or action in (*offered, *POINTLESS), f"{action} of {matter}"

@@ -1,4 +1,7 @@
-"""The pages over the service cases alone, without a browser. Parts that need another service stay empty."""
+"""Access to the portal's pages without a browser, backed by the cases service only.
+
+Page sections that need another service stay empty.
+"""
 
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
@@ -17,26 +20,33 @@ from tests.support.suite import token
 
 
 class CasePages:
-    """Opens pages and sends forms. A visitor is a name with a role, or the place of a unit."""
+    """A client that requests portal pages and submits their forms.
+
+    The ``who`` argument of its methods is either a ``(subject, role)`` pair or the index of a member.
+    """
 
     def __init__(self, office: CaseOffice, http: httpx.AsyncClient) -> None:
         self._office = office
         self._http = http
 
     async def open(self, who: tuple[str, Role] | int, path: str) -> str:
-        """The English page for a path of the API."""
+        """Return the HTML of the English portal page for the API path ``path``, asserting status 200."""
         answer = await self.ask(who, "GET", path)
         assert answer.status_code == 200, answer.text
         return answer.text
 
     async def after(self, who: tuple[str, Role] | int, path: str, sent: httpx.Response) -> str:
-        """The same, with what it says about the form that was just sent."""
+        """Return the HTML of the portal page for ``path``, including the confirmation message for the submitted form
+        ``sent``.
+        """
         return (await self.ask(who, "GET", path, done=sent.cookies[DONE])).text
 
     async def ask(
         self, who: tuple[str, Role] | int, method: str, path: str, done: str = "", **options: Any
     ) -> httpx.Response:
-        """Any request to such a page."""
+        """Send a request to the English portal page for the API path ``path``. ``done`` is the confirmation message
+        cookie.
+        """
         if isinstance(who, int):
             unit = self._office.units[who]
             cookie = f"{TOKEN}={token(f'rep of {unit}')}; {MEMBER}={unit}"
@@ -49,7 +59,7 @@ class CasePages:
 
 @asynccontextmanager
 async def pages_of(office: CaseOffice) -> AsyncIterator[CasePages]:
-    """The pages, until the block ends."""
+    """Run the portal on top of the cases service for the duration of the block, and yield a client for its pages."""
     app, url = office.app.app, "http://suite.test"
     async with httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url=url) as api:
         sign_in = SignIn(

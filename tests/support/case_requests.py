@@ -1,4 +1,4 @@
-"""A successful request for each operation of the service cases, on a new matter in the right state."""
+"""Factories of valid requests for the operations of the cases service, each on a new matter in the required state."""
 
 from collections.abc import Awaitable, Callable, Mapping
 from datetime import date, timedelta
@@ -45,7 +45,7 @@ Factory = Callable[[World], Awaitable[Request]]
 
 
 async def asking_for_time(world: World) -> Matter:
-    """A case that CASE_OFFICER investigates, whose respondent has asked for more time."""
+    """Create a case investigated by ``CASE_OFFICER`` in which the respondent has requested a deadline extension."""
     request = await ask_for_time(world)
     case: Matter = await world.as_(Who.FULL).post(request.path, request.json)
     return case
@@ -154,7 +154,7 @@ async def file_dispute(world: World) -> Request:
 
 
 async def file_report(world: World) -> Request:
-    await mediated(world)  # so the mediator is recused from this unit, whatever has run before
+    await mediated(world)  # recuses the mediator from this unit, regardless of test order
     return Request("POST", "/v1/reports", Who.FULL, {"respondent": world.other, **REPORTED})
 
 
@@ -168,7 +168,7 @@ async def join_report(world: World) -> Request:
 
 
 def _extended(matter: Matter, who: Who) -> Request:
-    """The request to extend the first deadline of ``matter``."""
+    """Build the request that extends the first deadline of ``matter`` by five days."""
     term = matter["deadlines"][0]
     until = (date.fromisoformat(term["due_on"]) + timedelta(days=5)).isoformat()
     body = {**STATEMENT, "deadline": term["rule"], "until": until}

@@ -1,4 +1,4 @@
-"""A second, simple implementation of the visibility rules, to check what callers of the service cases can read."""
+"""An independent, simple implementation of the cases service's visibility rules, used as a test oracle."""
 
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Sequence
@@ -24,7 +24,7 @@ TO_AUTHOR = ("question", "refusal", "answer")
 
 
 class Reader:
-    """A caller with the properties that the visibility rules depend on."""
+    """An API caller with the attributes that determine which docket entries it may see."""
 
     def __init__(
         self, caller: Caller, subject: str, *, unit: str = "", role: str = "", case: str = ""
@@ -37,12 +37,12 @@ class Reader:
 
     @property
     def holders(self) -> set[str]:
-        """The values of ``participants.holder`` that stand for this caller."""
+        """The values of ``participants.holder`` that identify this caller."""
         return {self.unit} if self.unit else {self.subject, f"role {self.role}"}
 
 
 def readers_of(walk: Walk, issuer: str) -> list[Reader]:
-    """All callers of a walk."""
+    """Return a ``Reader`` for each caller that takes part in the random walk."""
     units = walk.office.units
     return [
         *(Reader(c, "", unit=units[n]) for n, c in enumerate(walk.units)),
@@ -64,7 +64,7 @@ def readers_of(walk: Walk, issuer: str) -> list[Reader]:
 
 
 class Truth:
-    """All relevant rows in the database after a walk."""
+    """A snapshot of the database rows after a random walk, from which the expected visibility is computed."""
 
     def __init__(self, rows: dict[str, Sequence[Any]]) -> None:
         self.matters = {row.id: row for row in rows["matters"]}
@@ -75,7 +75,7 @@ class Truth:
 
     @classmethod
     async def read(cls, walk: Walk) -> "Truth":
-        """Read the rows."""
+        """Load the snapshot from the database of the cases service."""
         rows = {}
         async with walk.office.database.begin() as tx:
             for table in ("matters", "participants", "recusals", "results"):
@@ -85,7 +85,7 @@ class Truth:
         return cls(rows)
 
     def owed_to(self, reader: Reader) -> set[tuple[str, int]]:
-        """The entries that ``reader`` should see."""
+        """Return ``(matter id, entry number)`` for each docket entry that ``reader`` should be able to see."""
         by_role = {"case_officer": "organ", "authority": "authority"}.get(reader.role)
         hidden = {m.id for m in self.matters.values() if self._is_recused(reader, m)}
         if reader.case:
@@ -104,7 +104,11 @@ class Truth:
         return {(e.matter_id, e.number) for e in seen if e.matter_id not in hidden}
 
     def _of_outsider(self, reader: Reader) -> list[Any]:
-        """What the organ sees of the one case, while it is open and the person's part is not over."""
+        """Return the docket entries that an external decision-maker should see.
+
+        These are the entries of the assigned case that the association's office sees, as long as the case is open and
+        the person's assignment has not ended.
+        """
         entries = [e for e in self.entries if e.matter_id == reader.case]
         first = next((e.number for e in entries if e.subject == reader.subject), len(entries))
         is_over = self.matters[reader.case].status in (
@@ -123,7 +127,7 @@ class Truth:
         )
 
     def errors(self) -> Iterator[str]:
-        """The rules that the stored dockets, results and answers break."""
+        """Yield a message for each rule that the stored dockets, published results and replies to reporters violate."""
         entries, people = defaultdict(list), defaultdict(list)
         for row in self.entries:
             entries[row.matter_id].append(row)
@@ -145,9 +149,11 @@ class Truth:
 
 
 def watched_in(docket: Sequence[dict[str, Any]]) -> dict[str, bool]:
-    """The promises that a reader of ``docket`` should find beside it, and whether each is done.
+    """Return the dated commitments (``watched_days``) that should be listed for ``docket``, mapping text to whether it
+    is done.
 
-    An offer counts once it is accepted. The last word counts, but not that of a respondent.
+    A commitment in a settlement offer counts once the offer is accepted. The latest review decides whether it is done,
+    but reviews by a respondent are ignored.
     """
     texts = {entry["number"]: entry["text"] or "" for entry in docket}
     lines, done = {}, {}
@@ -164,9 +170,10 @@ def watched_in(docket: Sequence[dict[str, Any]]) -> dict[str, bool]:
 def wrong_with(
     reader: Reader, own: Collection[str], matter_id: str, entry: dict[str, Any], served: int
 ) -> str | None:
-    """The rule that is violated if ``reader`` can see ``entry``, or None. Does not use the lifecycle tables.
+    """Return the confidentiality rule that is violated if ``reader`` can see ``entry``, or None.
 
-    ``own``: the units that the reader has bought. ``served`` is the number of the entry by which the case was served on the respondent.
+    The check does not use the service's lifecycle tables. ``own`` holds the members that the reader has acquired.
+    ``served`` is the number of the entry that served the case on the respondent.
     """
     content = str(entry)
     if reader.unit and "SECRET" in content and not any(u in content for u in (reader.unit, *own)):
@@ -181,7 +188,7 @@ def wrong_with(
 
 
 async def violations(walk: Walk, issuer: str) -> Counter[str]:
-    """Count the violations of the rules in everything that callers can read after a walk."""
+    """Read everything that each caller can see after a random walk, and count the rule violations by message."""
     truth = await Truth.read(walk)
     wrong = Counter(truth.errors())
     served: dict[str, int] = {}
@@ -205,7 +212,7 @@ async def violations(walk: Walk, issuer: str) -> Counter[str]:
 
 
 async def _read_everything(reader: Reader) -> list[tuple[dict[str, Any], list[dict[str, Any]]]]:
-    """All matters in the caller's lists, each with its docket."""
+    """Return every matter that the caller can list, each paired with its docket entries."""
     found = []
     for prefix, kind in KINDS.items():
         allowed = reader.role != "mediator" if prefix != "dsp" else reader.role in ("", "mediator")

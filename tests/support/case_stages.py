@@ -1,7 +1,7 @@
-"""Matters of the service cases, each in a state that a request needs.
+"""Factories that create matters (disputes, reports, cases, inspections) in the states that requests need.
 
-The unit ``own`` is the party, reporter, respondent or inspected unit. The caller CASE_OFFICER has the capacity that the
-request needs; other officers do the steps before it.
+The member ``World.own`` is the party, reporter, respondent or inspected member. The caller ``CASE_OFFICER`` holds the
+role that the request needs; other officers perform the preceding steps.
 """
 
 from typing import Any
@@ -26,26 +26,26 @@ CHALLENGE = {**STATEMENT, "capacity": "investigator"}
 
 
 def officer(world: World, number: int) -> Caller:
-    """A case officer."""
+    """Return an API client for the case officer with this number."""
     return world.caller(f"case officer {number}", Role.CASE_OFFICER)
 
 
 async def do(caller: Caller, matter: Matter, action: str, body: Any = None) -> Matter:
-    """Take an action."""
+    """POST ``action`` to the matter as ``caller`` and return the updated matter."""
     path = path_of(matter)
     done: Matter = await caller.post(f"{path}/{action}", body, headers={"If-Match": "*"})
     return done
 
 
 async def a_dispute(world: World) -> Matter:
-    """A dispute in consultation, with an offer by the other party in entry 2."""
+    """Create a dispute in consultation, with a settlement offer from the other party as docket entry 2."""
     filed = {"parties": [world.other], "text": TEXT}
     dispute = await world.as_(Who.FULL).post("/v1/disputes", filed, expect=201)
     return await do(world.as_(Who.OTHER), dispute, "offer", STATEMENT)
 
 
 async def in_mediation(world: World) -> Matter:
-    """A dispute that waits for a mediator."""
+    """Create a dispute in which both parties have agreed to mediation but no mediator is assigned yet."""
     dispute = await a_dispute(world)
     for who in (Who.FULL, Who.OTHER):
         dispute = await do(world.as_(who), dispute, "mediation-consent")
@@ -53,12 +53,12 @@ async def in_mediation(world: World) -> Matter:
 
 
 async def mediated(world: World) -> Matter:
-    """A dispute that is assigned to the caller MEDIATOR."""
+    """Create a dispute that is assigned to the caller ``MEDIATOR``."""
     return await do(world.as_(Who.MEDIATOR), await in_mediation(world), "assignment", NO_CONFLICT)
 
 
 async def promising(world: World) -> Matter:
-    """A dispute whose settlement, in entry 4, has a term with a day."""
+    """Create a settled dispute whose settlement (docket entry 4) contains a dated commitment."""
     filed = {"parties": [world.other], "text": TEXT}
     dispute = await world.as_(Who.FULL).post("/v1/disputes", filed, expect=201)
     dispute = await do(world.as_(Who.OTHER), dispute, "offer", PROMISE)
@@ -66,56 +66,56 @@ async def promising(world: World) -> Matter:
 
 
 async def a_report(world: World) -> Matter:
-    """A report by the unit ``own``."""
+    """Create a violation report filed by the member ``world.own``."""
     body = {"respondent": world.other, **REPORTED}
     filed: Matter = await world.as_(Who.FULL).post("/v1/reports", body, expect=201)
     return filed
 
 
 async def by_post(world: World) -> Matter:
-    """A report that an officer has entered for somebody who wrote a letter."""
+    """Create a violation report that an officer has recorded for a person who sent a letter."""
     body = {"respondent": world.other, "sender": SENDER, **REPORTED}
     filed: Matter = await officer(world, 1).post("/v1/reports", body, expect=201)
     return filed
 
 
 async def refused(world: World) -> Matter:
-    """A report that another officer has refused."""
+    """Create a violation report that an officer other than ``CASE_OFFICER`` has refused."""
     return await do(officer(world, 1), await a_report(world), "refusal", STATEMENT)
 
 
 async def a_case(world: World) -> Matter:
-    """A case against the unit ``own``, which has not been notified yet."""
+    """Create a violation case against the member ``world.own``, which has not been notified yet."""
     body = {"respondent": world.own, **STATEMENT, "allegations": [CONDUCT]}
     opened: Matter = await officer(world, 1).post("/v1/violation-cases", body, expect=201)
     return opened
 
 
 async def taken(by: Caller, matter: Matter, capacity: str) -> Matter:
-    """Assign a case."""
+    """Assign the case to the officer ``by``, in a role (``capacity``) such as investigator or decider."""
     return await do(by, matter, "assignment", {"capacity": capacity, **NO_CONFLICT})
 
 
 async def investigated_by_officer(world: World) -> Matter:
-    """A case that CASE_OFFICER investigates."""
+    """Create a violation case with ``CASE_OFFICER`` as its investigator."""
     return await taken(world.as_(Who.CASE_OFFICER), await a_case(world), "investigator")
 
 
 async def with_a_promise(world: World) -> Matter:
-    """A case that CASE_OFFICER investigates, with a day in entry 3."""
+    """Create a case investigated by ``CASE_OFFICER`` with a dated commitment in docket entry 3."""
     case = await investigated_by_officer(world)
     return await do(world.as_(Who.CASE_OFFICER), case, "note", PROMISE)
 
 
 async def served_by_officer(world: World) -> Matter:
-    """A case that CASE_OFFICER investigates, after the respondent's response."""
+    """Create a case investigated by ``CASE_OFFICER`` in which the respondent has answered the allegations."""
     case = await investigated_by_officer(world)
     await do(world.as_(Who.CASE_OFFICER), case, "service", STATEMENT)
     return await do(world.as_(Who.FULL), case, "response", HEARD)
 
 
 async def heard(world: World, investigator: Caller) -> Matter:
-    """A case whose respondent answered the allegations and the findings."""
+    """Create a case in which the respondent has answered both the allegations and the findings."""
     case = await a_case(world)
     await taken(investigator, case, "investigator")
     await do(investigator, case, "service", STATEMENT)
@@ -125,23 +125,23 @@ async def heard(world: World, investigator: Caller) -> Matter:
 
 
 async def at_hearing(world: World) -> Matter:
-    """A case that another officer has investigated and CASE_OFFICER must decide."""
+    """Create a case that another officer has investigated and ``CASE_OFFICER`` must decide."""
     case = await heard(world, officer(world, 2))
     return await taken(world.as_(Who.CASE_OFFICER), case, "decider")
 
 
 async def decided(world: World) -> Matter:
-    """A decided case."""
+    """Create a violation case that ``CASE_OFFICER`` has decided."""
     return await do(world.as_(Who.CASE_OFFICER), await at_hearing(world), "decision", DECISION)
 
 
 async def published(world: World) -> Matter:
-    """A case with a published result."""
+    """Create a violation case with a published result."""
     return await do(officer(world, 1), await decided(world), "publication", RESULT)
 
 
 async def in_reconsideration(world: World) -> Matter:
-    """A case that CASE_OFFICER must reconsider."""
+    """Create a case under reconsideration, with ``CASE_OFFICER`` as its reviewer."""
     decider, case = officer(world, 3), await heard(world, officer(world, 2))
     await taken(decider, case, "decider")
     await do(decider, case, "decision", DECISION)
@@ -150,7 +150,7 @@ async def in_reconsideration(world: World) -> Matter:
 
 
 async def challenged(world: World) -> Matter:
-    """A case in which the respondent has challenged the investigator."""
+    """Create a case in which the respondent has challenged the investigator."""
     other, case = officer(world, 2), await a_case(world)
     await taken(other, case, "investigator")
     await do(other, case, "service", STATEMENT)
@@ -158,7 +158,7 @@ async def challenged(world: World) -> Matter:
 
 
 async def an_inspection(world: World) -> Matter:
-    """An inspection of the unit ``own``."""
+    """Create a compliance inspection of the member ``world.own``."""
     audience = {"kind": "members", "members": [world.own]}
     body = {**STATEMENT, "provisions": ["art_13"], "audience": audience}
     opened: Matter = await officer(world, 1).post("/v1/inspections", body, expect=201)
@@ -166,7 +166,7 @@ async def an_inspection(world: World) -> Matter:
 
 
 async def an_assessment(world: World) -> Matter:
-    """The answer of the unit ``own`` to an inspection."""
+    """Create an inspection and return the self-assessment that the member ``world.own`` files in response."""
     path = f"{path_of(await an_inspection(world))}/assessments"
     answered: Matter = await world.as_(Who.FULL).post(path, STATEMENT, expect=201)
     return answered

@@ -1,4 +1,4 @@
-"""What the callers of a random walk write. Much of it is wrong, and the service must refuse that."""
+"""Random request bodies for the random walk over the cases service. Many are invalid and must be rejected."""
 
 from dataclasses import dataclass
 from datetime import date, timedelta
@@ -18,7 +18,10 @@ PROMISE = "PROMISE"
 
 @dataclass(frozen=True, slots=True)
 class Words:
-    """The bodies of requests about one matter. ``promises``: the numbers of its entries that begin with a day."""
+    """A generator of random request bodies for one matter.
+
+    ``promises`` holds the numbers of the matter's docket entries that start with a date.
+    """
 
     random: Random
     today: date
@@ -29,7 +32,7 @@ class Words:
     alleged: list[dict[str, Any]]
 
     def of(self, action: str) -> dict[str, Any] | None:
-        """A body for ``action``."""
+        """Return a random request body for ``action``, or None if the action takes no body."""
         of_kind = {"dsp": self._in_dispute, "rpt": self._in_report, "cas": self._in_case}
         line = f"{self.random.choice(self.promises or [1])}.1"
         bodies = {

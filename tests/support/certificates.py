@@ -28,7 +28,7 @@ class Authority:
     now: datetime
 
     def trusting(self) -> ssl.SSLContext:
-        """The context of a client that trusts only this authority."""
+        """Return a client SSL context that trusts only this certificate authority."""
         context = ssl.create_default_context(cadata=pem(self.certificate))
         context.minimum_version = ssl.TLSVersion.TLSv1_2  # Debian's Python leaves it unset
         return context
@@ -36,7 +36,7 @@ class Authority:
     def serving(
         self, host: str, *, expired: bool = False, self_signed: bool = False
     ) -> ssl.SSLContext:
-        """The context of a server with a certificate for ``host``."""
+        """Return a server SSL context with a new certificate for ``host``."""
         key = generate_private_key(SECP256R1())
         signer, issuer = (key, _name(host)) if self_signed else (self.key, self.certificate.subject)
         ends = self.now - DAY if expired else self.now + DAY
@@ -58,11 +58,11 @@ class Authority:
 
 
 def authority(folder: Path, now: datetime) -> Authority:
-    """Create an authority whose certificate is valid from a day before ``now`` to a year after."""
+    """Create a certificate authority that is valid from a day before ``now`` until a year after it."""
     key = generate_private_key(SECP256R1())
     name = _name("authority of the tests")
     signs_certificates = x509.KeyUsage(False, False, False, False, False, True, True, False, False)
-    # Caddy puts an authority of its own below it, and Python from 3.13 on demands these extensions.
+    # Caddy creates an intermediate CA under this one, and Python 3.13 and later require these extensions.
     certificate = (
         _builder("authority of the tests", name, key, now - DAY, now + 365 * DAY)
         .add_extension(x509.BasicConstraints(ca=True, path_length=1), critical=True)

@@ -1,4 +1,6 @@
-"""Measures work without a clock, so that a test gives the same result on every machine."""
+"""Measure executed lines and memory instead of time, so that performance tests give the same result on every
+machine.
+"""
 
 import sys
 import tracemalloc
@@ -34,7 +36,9 @@ def executed_lines(*folders: str) -> Iterator[Cost]:
 
 @contextmanager
 def peak_megabytes() -> Iterator[Cost]:
-    """The most memory that Python allocates during the block."""
+    """Measure the peak memory that Python allocates in the block, in megabytes. The result is set when the block
+    exits.
+    """
     cost = Cost()
     tracemalloc.start()
     try:

@@ -1,4 +1,4 @@
-"""Credentials of systems, from the page of a trial suite."""
+"""Obtain OAuth client credentials for a member's software through the pages of a running trial installation."""
 
 import re
 
@@ -6,7 +6,9 @@ import httpx
 
 
 async def credential_of(url: str, member: str) -> tuple[str, str]:
-    """The ``client_id`` and the ``client_secret`` of a system that the representative of ``member`` connects."""
+    """Register an API client as the representative of ``member``, and return its ``client_id`` and
+    ``client_secret``.
+    """
     page = f"/issuer/en/systems/{member}"
     async with httpx.AsyncClient(base_url=url, follow_redirects=True, trust_env=False) as browser:
         form = await browser.get("/sign-in", params={"login_hint": member, "to": page})

@@ -1,4 +1,4 @@
-"""The files in ``tests/data``, and the real convention for those who have it."""
+"""Access to the files in ``tests/data``, and to the real convention text if it is available."""
 
 import os
 from pathlib import Path
@@ -10,12 +10,14 @@ NO_REAL_CONVENTION = "GONGYUE_CONVENTION_TEXT names no file with the real conven
 
 
 def given(name: str) -> bytes:
-    """The file with this path below ``tests/data``."""
+    """Return the contents of the file ``tests/data/<name>``."""
     return (DATA / name).read_bytes()
 
 
 def real_convention() -> str:
-    """The published text of the reference convention. Skips the test without it."""
+    """Return the published text of the reference convention. Skip the test if ``GONGYUE_CONVENTION_TEXT`` is not
+    set.
+    """
     path = os.environ.get("GONGYUE_CONVENTION_TEXT")  # noqa: TID251 - a setting of the tests
     if not path:
         pytest.skip(NO_REAL_CONVENTION)

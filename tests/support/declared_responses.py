@@ -1,6 +1,7 @@
-"""Checks the API responses of every test against the OpenAPI documents: errors, ``ETag`` and ``Location`` must be declared.
+"""Check the API responses of every test against the OpenAPI documents.
 
-``tests/conftest.py`` applies it to all httpx clients, also to those inside the portal.
+Error codes and the ``ETag`` and ``Location`` headers must be declared. ``tests/conftest.py`` applies the check to all
+httpx clients, including those inside the portal.
 """
 
 import re
@@ -51,13 +52,15 @@ OF_EVERY_OPERATION = {
         Unavailable,
     )
 }
-"""The codes behind the response `default` of each operation."""
+"""Error codes that any operation can return, which its ``default`` response covers."""
 
 HEADERS = ("ETag", "Location")
 
 
 class Received(NamedTuple):
-    """An error with its ``code``, or the successful response to a write with those of ``HEADERS`` that it has."""
+    """Summary of an API response: an error with its ``code``, or a successful write with the ``HEADERS`` that it
+    carried.
+    """
 
     service: str | None
     method: str
@@ -69,7 +72,10 @@ class Received(NamedTuple):
 
 @contextmanager
 def recording() -> Iterator[set[Received]]:
-    """Collect what all httpx clients receive. Responses of mocks have no security headers, and are left out."""
+    """Record the API responses that any httpx client receives in the block.
+
+    Responses from mocks are recognized by their missing security headers and are ignored.
+    """
     received: set[Received] = set()
     send, send_async = httpx.Client.send, httpx.AsyncClient.send
 
@@ -91,7 +97,10 @@ def recording() -> Iterator[set[Received]]:
 
 
 def _only_service(client) -> str | None:
-    """The name of the service if the client calls the app of just one, which answers 404 for the routes of the others."""
+    """Return the service name if the client calls a single service's app, otherwise None.
+
+    Such an app returns 404 for the routes of the other services.
+    """
     app = getattr(client._transport, "app", None)
     return (
         app.state.service.name
@@ -104,14 +113,14 @@ def _summary(response: httpx.Response, service: str | None) -> Iterator[Received
     request = response.request
     received = Received(service, request.method, request.url.path, response.status_code)
     if response.headers.get("content-type") == MEDIA_TYPE and request.method != "HEAD":
-        with suppress(httpx.ResponseNotRead):  # a stream
+        with suppress(httpx.ResponseNotRead):  # streamed response
             yield received._replace(code=response.json()["code"])
     elif response.is_success and request.method not in ("GET", "HEAD"):
         yield received._replace(headers=frozenset(h for h in HEADERS if h in response.headers))
 
 
 def undeclared(received: Received) -> str | None:
-    """How a response differs from the declaration of its operation, or None."""
+    """Return a message that says how a response differs from its OpenAPI declaration, or None if it matches."""
     operation = _operation_for(received)
     if operation is None or received.code in OF_EVERY_OPERATION:
         return None
@@ -135,7 +144,10 @@ def _operation_for(received: Received) -> dict[str, Any] | None:
 
 @cache
 def _operations(service: str | None, method: str) -> list[tuple[re.Pattern[str], dict[str, Any]]]:
-    """The operations of one service or of all, those with fewer path parameters first."""
+    """Return ``(path pattern, operation)`` pairs for an HTTP method, in one service or in all if ``service`` is None.
+
+    Paths with fewer parameters come first.
+    """
     documents = [one for name, one in openapi_documents().items() if service in (None, name)]
     paths = [item for document in documents for item in document["paths"].items()]
     return [

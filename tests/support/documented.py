@@ -1,4 +1,4 @@
-"""The OpenAPI documents, and a check that each offered action has an operation."""
+"""Cached OpenAPI documents, and a check that every entry in ``allowed_actions`` has an operation."""
 
 import json
 from collections.abc import Awaitable, Callable, Sequence
@@ -21,7 +21,7 @@ _calls: dict[tuple[str, int], Calls] = {}
 
 
 def check_allowed_actions(apps: Sequence[FastAPI]) -> Callable[[httpx.Response], Awaitable[None]]:
-    """A hook for an HTTP client of ``apps``. It fails for an allowed action that the portal cannot offer."""
+    """Return an httpx response hook that fails if a resource lists an allowed action that the portal cannot offer."""
 
     async def check(answer: httpx.Response) -> None:
         if answer.request.method == "GET" and answer.headers.get("content-type") == JSON:
@@ -39,12 +39,14 @@ def _check_actions(apps: Sequence[FastAPI], path: str, body: Any) -> None:
 
 @cache
 def openapi_documents() -> dict[str, dict[str, Any]]:
-    """The OpenAPI document of each service with default settings. They are generated once, so do not change them."""
+    """Return the OpenAPI document of each service with default settings. The result is cached, so do not modify it."""
     return {s.name: create_app(s, MemoryBus(), parts={Part.API}).openapi() for s in services()}
 
 
 def document_of(app: FastAPI) -> dict[str, Any]:
-    """The OpenAPI document of the first app with these routes. Making it takes half a second."""
+    """Return the app's OpenAPI document, cached by service and number of routes, as generating it takes half a
+    second.
+    """
     name = app.state.service.name, len(app.routes)
     if name not in _documents:
         _documents[name] = app.openapi()

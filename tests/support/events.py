@@ -1,4 +1,4 @@
-"""Events with invented content, for tests of ``shared``."""
+"""Sample events for tests of the ``shared`` package."""
 
 import hashlib
 from datetime import date
@@ -12,12 +12,12 @@ from shared.kernel.ids import new_id
 
 
 def an_event(aggregate_id: str | None = None) -> RollRequested:
-    """An event about ``aggregate_id``. The default is a new id."""
+    """Return a sample event for ``aggregate_id``, or for a new aggregate by default."""
     return RollRequested(request_id=aggregate_id or new_id("rrq"), proposal_id=new_id("prp"))
 
 
 def a_numbered_event(aggregate_id: str, number: int) -> BulletinPublished:
-    """An event whose content includes its ``number`` within the aggregate."""
+    """Return a sample event whose payload contains ``number``, its position within the aggregate."""
     day = date(2026, 1, 1)
     return BulletinPublished(
         bulletin_id=aggregate_id,
@@ -34,7 +34,7 @@ def a_numbered_event(aggregate_id: str, number: int) -> BulletinPublished:
 
 
 async def add_dead_event(tx: Transaction) -> str:
-    """Insert a dead letter into the event inbox of a service. Returns the event's id."""
+    """Insert a dead-lettered event into a service's event inbox and return its id."""
     event_id = new_id("evt")
     of_aggregate = {"source": "amendments", "aggregate_id": new_id("bal")}
     await tx.add(incoming_aggregates, of_aggregate)
@@ -44,7 +44,7 @@ async def add_dead_event(tx: Transaction) -> str:
 
 
 async def put_aside(tx: Transaction, body: bytes = b"no event") -> str:
-    """Put a message aside, as the first release did in an outage of the database. Returns its id."""
+    """Store a poison message and return its id. The first release stored such messages during database outages."""
     sha256 = hashlib.sha256(body).hexdigest()
     reason = "it crashed a process"
     await tx.save(poison_messages, {"sha256": sha256, "reason": reason, "body": body})

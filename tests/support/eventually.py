@@ -8,15 +8,17 @@ T = TypeVar("T")
 
 POLL_SECONDS = 0.02
 SHARE_OF_THE_WAIT = 0.05
-"""A long wait polls less often, so that the processor is left to what it waits for."""
+"""Fraction of the elapsed time that is added to the polling interval, so that long waits leave the CPU to other
+work.
+"""
 
 LONGEST_POLL_SECONDS = 1.0
 
 
 async def eventually(probe: Callable[[], Awaitable[T]], *, within: float = 60) -> T:
-    """Call ``probe`` until its result is truthy, and return the result. Fails the test after ``within`` seconds.
+    """Call ``probe`` until its result is truthy, and return the result. Fail the test after ``within`` seconds.
 
-    A poll counts as one second at most, so that a test does not fail because the machine stood still.
+    Each poll counts as at most one second, so that a stalled machine does not fail the test.
     """
     time = asyncio.get_running_loop().time
     waited = 0.0

@@ -1,4 +1,4 @@
-"""Runs ``gongyue up`` as a process. The example association is built once per test run, and copied for each use."""
+"""Run ``gongyue up`` as a subprocess. The demo data is built once per test run and copied for each use."""
 
 import os
 import shutil
@@ -22,7 +22,10 @@ def command(data: Path, *options: str) -> list[str]:
 
 @contextmanager
 def running(data: Path, *options: str, is_killed: bool = False) -> Iterator[httpx.Client]:
-    """A visitor of the running command."""
+    """Run ``gongyue up`` for the duration of the block and yield an HTTP client for it.
+
+    With ``is_killed``, the process is stopped with SIGKILL instead of SIGTERM.
+    """
     port = free_port()
     with subprocess.Popen(
         command(data, "--port", str(port), *options), stdout=subprocess.PIPE, text=True
@@ -40,13 +43,13 @@ def running(data: Path, *options: str, is_killed: bool = False) -> Iterator[http
 
 
 def remove_server(data: Path) -> None:
-    """Remove the files of PostgreSQL, which are outside ``data`` if the tests run as root."""
+    """Remove PostgreSQL's files, which are outside ``data`` if the tests run as root."""
     if (data / "postgres").is_symlink():
         shutil.rmtree((data / "postgres").resolve(), ignore_errors=True)
 
 
 def copy_example(data: Path, folders: pytest.TempPathFactory) -> None:
-    """Fill the data folder ``data`` as ``gongyue up --demo`` does."""
+    """Fill the directory ``data`` with a copy of the demo data that ``gongyue up --demo`` creates."""
     own = folders.getbasetemp()
     is_worker = "PYTEST_XDIST_WORKER" in os.environ  # noqa: TID251 - set by pytest-xdist
     shared = (own.parent if is_worker else own) / "example"
@@ -61,5 +64,5 @@ def copy_example(data: Path, folders: pytest.TempPathFactory) -> None:
 
 
 def _copy(source: Path, folder: Path) -> None:
-    """Unlike ``shutil``, this keeps the owner."""
+    """Copy ``source`` into ``folder`` with ``cp -a``, which preserves file ownership, unlike ``shutil``."""
     subprocess.run(["cp", "-a", source, folder], check=True)

@@ -1,4 +1,4 @@
-"""Founds a convention: imports its text, lets one unit sign it, and publishes it."""
+"""Helpers that found the test convention: import its text, have one organization sign it, and publish it."""
 
 from typing import Any
 
@@ -10,13 +10,15 @@ ONE_AGREES = {
     "value": {"numerator": 0, "denominator": 1, "inclusive": False},
     "article": "27",
 }
-"""A rule by which one vote in favour is enough to adopt an amendment."""
+"""A rule change under which a single vote in favor adopts an amendment."""
 
 
 async def found_convention(
     secretary: Caller, signatory: Caller, signatory_sub: str, identifier: str
 ) -> None:
-    """Found the test convention with one unit, whose legal representative is ``signatory``."""
+    """Import, sign and publish the test convention with one founding member, whose legal representative is
+    ``signatory``.
+    """
     text = an_import(awaits_founding=True, rule_changes=[ONE_AGREES])
     await secretary.post("/v1/convention/imports", text, expect=201)
     units = [an_initiating_unit(identifier, signatory_sub)]
@@ -26,7 +28,7 @@ async def found_convention(
 
 
 def an_initiating_unit(identifier: str, sub: str) -> dict[str, Any]:
-    """A founding unit, as in a request. ``sub`` is the subject of its legal representative."""
+    """Return the request data for a founding member. ``sub`` is the subject of its legal representative."""
     return {
         "legal_name_zh": "北京示例发起单位有限公司",
         "legal_name_en": "Beijing Example Founder Co., Ltd.",

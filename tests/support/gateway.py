@@ -1,4 +1,4 @@
-"""Runs the gateway's nginx, with the configuration of the deployment."""
+"""Run the nginx gateway with the deployment's configuration."""
 
 import asyncio
 import tempfile
@@ -17,9 +17,9 @@ CONFIGURATION = Path(__file__).parents[2] / "deploy/gateway/nginx.conf"
 async def running_gateway(
     upstream: int, change: Callable[[str], str] = lambda configuration: configuration
 ) -> AsyncIterator[int]:
-    """Run the gateway until the block ends. It sends all requests to the port ``upstream``. Yields its own port.
+    """Run the nginx gateway for the duration of the block and yield its port. All requests go to port ``upstream``.
 
-    ``change`` returns a changed configuration, so that a test can check that it detects a wrong one.
+    ``change`` modifies the configuration text, so that a test can verify that it detects a wrong configuration.
     """
     port = free_port()
     with tempfile.TemporaryDirectory(dir="/tmp") as name:
@@ -39,7 +39,7 @@ async def running_gateway(
 
 
 def _written(folder: Path, port: int, upstream: int, change: Callable[[str], str]) -> Path:
-    """The file with the configuration for this machine."""
+    """Write the nginx configuration, adapted to local paths and ports, into ``folder`` and return the file's path."""
     folder.chmod(0o777)  # the workers run as another user if nginx is started by root
     configuration = change(CONFIGURATION.read_text())
     for pattern, value in {
@@ -55,7 +55,7 @@ def _written(folder: Path, port: int, upstream: int, change: Callable[[str], str
 
 
 async def accepts(port: int) -> bool:
-    """Whether a server accepts connections on ``port``."""
+    """Check whether a server accepts connections on ``port`` of 127.0.0.1."""
     try:
         _, writer = await asyncio.open_connection("127.0.0.1", port)
     except OSError:

@@ -1,4 +1,6 @@
-"""Compares published events with their effects. Finds lost, unexpected, duplicated and unordered ones."""
+"""Compare published events with their effects on a consumer, to find lost, unexpected, duplicate and reordered
+events.
+"""
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable
@@ -7,7 +9,7 @@ from dataclasses import dataclass, field
 
 @dataclass(frozen=True, slots=True)
 class Effect:
-    """The effect of an event. ``number`` is the event's number within its aggregate."""
+    """A record that a consumer handled an event. ``number`` is the event's position within its aggregate."""
 
     aggregate_id: str
     number: int
@@ -15,7 +17,7 @@ class Effect:
 
 @dataclass(slots=True)
 class Verdict:
-    """The result of a comparison."""
+    """The differences between the expected and the actual effects of published events."""
 
     lost: set[Effect] = field(default_factory=set)
     unexpected: set[Effect] = field(default_factory=set)
@@ -24,12 +26,16 @@ class Verdict:
 
     @property
     def is_sound(self) -> bool:
-        """True if each published event had exactly one effect, in order within its aggregate, and there are no others."""
+        """Whether each published event had exactly one effect, in order within its aggregate, and there were no other
+        effects.
+        """
         return not (self.lost or self.unexpected or self.doubled or self.out_of_order)
 
 
 def judge(announced: Iterable[Effect], effects: Iterable[Effect]) -> Verdict:
-    """Compare the effects that the published events should have with ``effects``, in the order in which they happened."""
+    """Compare the ``expected`` effects of published events with the actual ``effects``, given in the order they
+    occurred.
+    """
     wanted, verdict = set(announced), Verdict()
     seen: Counter[Effect] = Counter()
     last: dict[str, int] = defaultdict(int)

@@ -1,4 +1,4 @@
-"""An SMTP server with the limits and the replies of hosted mailboxes."""
+"""A mock SMTP server that imitates the limits and replies of hosted e-mail providers."""
 
 from dataclasses import dataclass, field
 from typing import Any
@@ -8,9 +8,10 @@ from aiosmtpd.smtp import SMTP, syntax
 
 @dataclass
 class Provider:
-    """The rules of a provider, and what it has seen. Pass it to ``mailbox`` as ``protocol``.
+    """The limits of a simulated e-mail provider, and counters of its traffic. Pass it to ``mailbox`` as ``protocol``.
 
-    ``greeting``: a refusal with which it hangs up. ``encoding``: that of its replies.
+    If ``greeting`` is set, the server sends it as an error in place of its greeting and disconnects. ``encoding`` is
+    the character encoding of its replies.
     """
 
     greeting: str | None = None

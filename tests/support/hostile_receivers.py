@@ -1,10 +1,11 @@
-"""Webhook receivers for tests: working, slow, faulty and malicious ones.
+"""Mock webhook receivers for tests: working, slow, faulty and malicious ones.
 
-    async with running_receivers() as zoo:
-        url = zoo.url("status/503")
+    async with running_receivers() as receivers:
+        url = receivers.url("status/503")
 
-The first segment of the path selects the behaviour, a key of ``ANSWERS`` or ``SCRIPTS``, and the rest is its argument.
-The behaviour ``slow_tls`` accepts connections but never completes the TLS handshake. ``zoo.received`` has the requests.
+The first path segment selects the behavior, which is a key of ``HANDLERS`` or ``SCRIPTS``, and the rest is its
+argument. The behavior ``slow_tls`` accepts connections but never completes the TLS handshake. ``receivers.received``
+holds the requests.
 """
 
 import asyncio
@@ -23,7 +24,7 @@ DRIP_SECONDS = 0.05
 
 @dataclass(frozen=True, slots=True)
 class Received:
-    """A received request. Header names are in lower case."""
+    """A request that a mock receiver has received. Header names are in lower case."""
 
     behaviour: str
     argument: str
@@ -33,7 +34,7 @@ class Received:
 
 @dataclass(slots=True)
 class Zoo:
-    """The running receivers. ``connections`` counts all accepted connections."""
+    """The running mock webhook receivers. ``connections`` counts all accepted connections."""
 
     scheme: str
     port: int = 0
@@ -43,14 +44,14 @@ class Zoo:
     _visits: set[asyncio.Task[None]] = field(default_factory=set)
 
     def url(self, behaviour: str, host: str = LOOPBACK) -> str:
-        """The URL of a receiver with this behaviour, for example ``ok``, ``status/503`` or ``late/14``."""
+        """Return the URL of a receiver with this behavior, for example ``ok``, ``status/503`` or ``late/14``."""
         if behaviour == "slow_tls":
             return f"https://{host}:{self.mute_port}/slow_tls"
         assert behaviour.partition("/")[0] in SCRIPTS.keys() | ANSWERS.keys(), behaviour
         return f"{self.scheme}://{host}:{self.port}/{behaviour}"
 
     def requests(self, behaviour: str) -> list[Received]:
-        """The requests to receivers with this behaviour."""
+        """Return the requests that were sent to receivers with this behavior."""
         return [request for request in self.received if request.behaviour == behaviour]
 
     async def leave(self) -> None:
@@ -92,7 +93,7 @@ class Zoo:
 
 @asynccontextmanager
 async def running_receivers(tls: ssl.SSLContext | None = None) -> AsyncIterator[Zoo]:
-    """Run all receivers until the block ends. They use TLS if ``tls`` is given."""
+    """Run the mock webhook receivers for the duration of the block. They use TLS if ``tls`` is given."""
     zoo = Zoo("https" if tls else "http")
     async with (
         await asyncio.start_server(zoo.receive, LOOPBACK, 0, ssl=tls, backlog=1024) as main,
@@ -117,7 +118,10 @@ async def _read(reader: asyncio.StreamReader) -> Received:
 
 @dataclass(frozen=True, slots=True)
 class Script:
-    """A fixed response to any request: ``opening``, then ``again`` repeated without end. Without ``again`` it closes."""
+    """A fixed raw response to any request: ``opening``, followed by ``again`` repeated forever.
+
+    If ``again`` is empty, the connection is closed after ``opening``.
+    """
 
     opening: bytes = b""
     again: bytes = b""
@@ -166,11 +170,11 @@ SCRIPTS = {
         + ZEROS_ZIPPED
     ),
 }
-"""Fixed responses by behaviour. The gzip bomb is 200 kB long and decompresses to 200 MB."""
+"""Fixed raw responses by behavior name. The gzip bomb is 200 kB long and decompresses to 200 MB."""
 
 
 class Turn(NamedTuple):
-    """A request to respond to, on a connection that stays open."""
+    """A request awaiting its response, on a keep-alive connection."""
 
     zoo: Zoo
     request: Received
@@ -189,24 +193,24 @@ async def ok(turn: Turn) -> None:
 
 
 async def status(turn: Turn) -> None:
-    """Respond with the given status: ``status/410``."""
+    """Respond with the status code given in the path, as in ``status/410``."""
     code = int(turn.request.argument)
     await turn.answer(code, b"" if code in {204, 304} else b"because")
 
 
 async def late(turn: Turn) -> None:
-    """Respond with 200 after some seconds: ``late/14``."""
+    """Respond with 200 after the number of seconds given in the path, as in ``late/14``."""
     await asyncio.sleep(float(turn.request.argument))
     await turn.answer(200)
 
 
 async def retry_after(turn: Turn) -> None:
-    """Respond with 429 and this header ``Retry-After``, percent-encoded: ``retry_after/120``."""
+    """Respond with 429 and the percent-encoded ``Retry-After`` value given in the path, as in ``retry_after/120``."""
     await turn.answer(429, b"", f"Retry-After: {turn.request.argument}")
 
 
 async def redirect(turn: Turn) -> None:
-    """Redirect to the receiver ``ok`` with this status: ``redirect/308``."""
+    """Redirect to the ``ok`` receiver with the status code given in the path, as in ``redirect/308``."""
     await turn.answer(int(turn.request.argument), b"", f"Location: {turn.zoo.url('ok')}")
 
 

@@ -60,7 +60,7 @@ def header_of(key: SigningKey = ED, **changes: object) -> Members:
 
 
 def claims_of(**changes: object) -> Members:
-    """Valid claims with ``changes``. None removes a claim."""
+    """Return valid token claims with ``changes`` applied. A value of None removes the claim."""
     claims: Members = {"iss": ISSUER, "aud": "gongyue", "sub": "u1", "iat": NOW, "exp": NOW + 900}
     return {name: value for name, value in (claims | changes).items() if value is not None}
 
@@ -79,7 +79,9 @@ def without_header(name: str) -> str:
 
 
 def written(claims: str) -> str:
-    """A token whose claims end with the raw text ``claims``, which may be invalid JSON or repeat a name."""
+    """Return a signed token whose claims end with the raw text ``claims``, which may be invalid JSON or repeat a
+    key.
+    """
     begun = json.dumps(claims_of())[:-1]
     return ED.sign(json.dumps(header_of()), f"{begun}, {claims}}}")
 
@@ -96,7 +98,7 @@ class KeyServer:
         self.is_asked = asyncio.Event()
 
     def become(self, other: "KeyServer") -> None:
-        """Take over the response of ``other``."""
+        """Copy the response body, status and headers of ``other`` to this server."""
         self.answer, self.status, self.headers = other.answer, other.status, other.headers
 
     async def __call__(self, scope: Scope, _receive: Receive, send: Send) -> None:
@@ -121,7 +123,7 @@ class Clock:
 
 
 class Bench:
-    """A token verifier with a test clock and a test key server."""
+    """A ``TokenVerifier`` wired to a fake clock and a mock JWKS server."""
 
     def __init__(
         self, server: KeyServer | None = None, issuer: Issuer | None = None, **settings: Any
@@ -154,5 +156,5 @@ class Bench:
         return False
 
     def token(self, key: SigningKey = ED, sub: str = "u1") -> str:
-        """A token issued at the current time of the test clock."""
+        """Return a token issued at the fake clock's current time."""
         return token(key, sub=sub, iat=int(self.clock.now), exp=int(self.clock.now) + 900)

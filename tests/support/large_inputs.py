@@ -1,4 +1,6 @@
-"""The most expensive inputs that the limits allow. The benchmark measures them, and tests count the work that they cause."""
+"""The most expensive inputs that the limits allow. The benchmark measures them, and tests count the work that they
+cause.
+"""
 
 import json
 import random
@@ -20,17 +22,17 @@ def as_json(body: object) -> bytes:
 
 
 def prose(length: int, shift: int = 0) -> str:
-    """A Chinese sentence of this length. Each ``shift`` gives another one."""
+    """Return a Chinese sentence of ``length`` characters. Each ``shift`` produces a different sentence."""
     return (SENTENCE * (length // len(SENTENCE) + 2))[shift : shift + length - 1] + "。"
 
 
 def names(count: int) -> list[str]:
-    """Different names of two letters."""
+    """Return ``count`` distinct two-letter names."""
     return ["".join(letters) for letters in islice(product(ascii_letters, repeat=2), count)]
 
 
 def convention(characters: int, articles: int = ARTICLES) -> str:
-    """A text of about this length, in ten chapters. Each article has four items."""
+    """Return a convention text of about ``characters`` characters, in ten chapters. Each article has four items."""
     length = characters // (5 * articles) - 8
 
     def lines() -> Iterator[str]:
@@ -53,24 +55,24 @@ def proposal(changes: list[dict[str, Any]]) -> dict[str, Any]:
 
 
 def insertions(length: int = 1_500) -> list[dict[str, Any]]:
-    """The most articles that a proposal can add to ``convention``."""
+    """Return proposal changes that add the maximum number of articles to the text from ``convention()``."""
     numbers = range(ARTICLES + 1, ARTICLES + INSERTED + 1)
     return [{"kind": "insert", "id": f"art_{n}", "texts": {"zh": prose(length)}} for n in numbers]
 
 
 def replacements() -> list[dict[str, Any]]:
-    """New texts for 200 items of ``convention``, which share all their characters with the old ones."""
+    """Return proposal changes that replace 200 items of ``convention()`` with texts made of the same characters."""
     ids = [f"art_{number}_{item}" for number in range(51, 101) for item in (1, 2, 3, 4)]
     return [{"kind": "replace", "id": id, "texts": {"zh": prose(1_500)[::-1]}} for id in ids]
 
 
 def slip(questions: int = 1_000) -> str:
-    """A reply slip whose questions can be answered in every row."""
+    """Return a circular's reply form (reply slip) whose questions can all be answered in every row."""
     return "\n".join(["每人", *names(questions)])
 
 
 def answers(value: object, rows: int = 110) -> dict[str, Any]:
-    """A reply with ``value`` for each question of ``slip``."""
+    """Return a reply that answers every question of ``reply_slip()`` with ``value``, in ``rows`` rows."""
     return {"answers": [dict.fromkeys(names(1_000), value)] * rows}
 
 
@@ -78,7 +80,7 @@ EQUAL_LINES = "姓名\n" * 6_600
 
 
 def merged_notes(rows: int = 3_000, notes: int = 20) -> bytes:
-    """A valid member list of less than 300 kB, beside long notes that are merged over all its rows."""
+    """Return a valid member list as an Excel file under 300 kB, with long notes in cells merged across all rows."""
     header, *members = (line.split(",") for line in _plain_list(rows).splitlines())
     width = len(header)
     header += [f"说明{number}" for number in range(notes)]
@@ -103,7 +105,7 @@ def _plain_list(rows: int) -> str:
 
 
 def wide_list(size: int, rows: int) -> bytes:
-    """A valid CSV file of almost ``size`` bytes. Most of it is in 90 columns that are not read."""
+    """Return a valid member list as a CSV file of almost ``size`` bytes, most of them in 90 ignored columns."""
     header, *members = invented_member_list(rows, seed=2).decode().splitlines()
     cell = "x" * ((size // rows - 400) // 90 - 1)
     lines = [",".join([header, *names(90)]), *(",".join([m, *[cell] * 90]) for m in members)]
@@ -111,18 +113,18 @@ def wide_list(size: int, rows: int) -> bytes:
 
 
 def many_cells(size: int) -> bytes:
-    """A CSV file of almost ``size`` bytes with the most cells, and without column names."""
+    """Return a headerless CSV file of almost ``size`` bytes with as many cells as possible."""
     line = ",".join(["ab"] * 69).encode() + b"\n"
     return line * min(size // len(line), 99_000)
 
 
 def combining_marks(size: int) -> str:
-    """Marks that take the longest to normalize, in about ``size`` bytes."""
+    """Return about ``size`` bytes of combining marks, in the order that is slowest for Unicode normalization."""
     return "a" + "\u0301" * (size // 4 - 50) + "\u0316" * (size // 4 - 50)
 
 
 def bounce(size: int) -> bytes:
-    """A delivery report of almost ``size`` bytes, with a failure for each of many addresses."""
+    """Return an e-mail delivery status report of almost ``size`` bytes that lists many failed addresses."""
     failure = "Final-Recipient: rfc822; n{:05}@unit.example\nAction: failed\nStatus: 5.1.1\n\n"
     failures = (failure.format(number) for number in range(size // len(failure) - 10))
     return f"Content-Type: message/delivery-status\n\n{''.join(failures)}".encode()

@@ -1,4 +1,7 @@
-"""Somebody who checks the public log from outside: it knows its address and its public key, and shares no code with it."""
+"""An independent monitor of the public transparency log.
+
+The monitor knows only the log's URL and public key, and shares no code with the log.
+"""
 
 import base64
 import hashlib
@@ -13,7 +16,7 @@ def node(left: bytes, right: bytes) -> bytes:
 
 
 def root(leaves: list[bytes]) -> bytes:
-    """The root over these leaf hashes, by the definition in RFC 6962."""
+    """Return the Merkle tree root of these leaf hashes, as defined in RFC 6962."""
     if len(leaves) < 2:
         return leaves[0] if leaves else hashlib.sha256().digest()
     half = 1 << (len(leaves) - 1).bit_length() - 1
@@ -21,7 +24,7 @@ def root(leaves: list[bytes]) -> bytes:
 
 
 def proved(leaf: bytes, index: int, size: int, path: list[bytes]) -> bytes:
-    """The root that follows from a leaf hash and its proof."""
+    """Return the Merkle tree root computed from a leaf hash and its inclusion proof."""
     if size == 1:
         return leaf
     half, (*below, sibling) = 1 << (size - 1).bit_length() - 1, path
@@ -31,12 +34,15 @@ def proved(leaf: bytes, index: int, size: int, path: list[bytes]) -> bytes:
 
 
 class Rewritten(Exception):
-    """The log contradicts what it said before."""
+    """Raised when the log's entries contradict a checkpoint that it has published."""
 
 
 @dataclass
 class LogMonitor:
-    """A monitor. ``kept``: sizes and roots of the checkpoints that it has seen."""
+    """A monitor that verifies that the public log is append-only.
+
+    ``kept`` maps the tree size of each checkpoint seen so far to its root hash.
+    """
 
     http: httpx.AsyncClient
     url: str
@@ -44,7 +50,7 @@ class LogMonitor:
     kept: dict[int, bytes] = field(default_factory=dict)
 
     def opened(self, note: str) -> tuple[int, bytes]:
-        """The size and the root in a checkpoint, whose signature is checked."""
+        """Verify the signature of the checkpoint ``note`` and return its tree size and root hash."""
         text, _, signatures = note.rpartition("\n\n")
         name, key_id, key = self.verifier.split("+", 2)
         signed = [base64.b64decode(line.split(" ")[2]) for line in signatures.splitlines()]
@@ -56,7 +62,7 @@ class LogMonitor:
         return int(size), base64.b64decode(encoded)
 
     async def entries(self, size: int) -> list[bytes]:
-        """The first ``size`` entries of the log."""
+        """Fetch the first ``size`` entries of the log."""
         found: list[bytes] = []
         for number in range(-(-size // 256)):
             width = min(256, size - number * 256)
@@ -70,7 +76,7 @@ class LogMonitor:
         return found
 
     async def look(self) -> list[bytes]:
-        """Read the whole log and compare it with all checkpoints seen so far. Returns its entries."""
+        """Fetch the whole log, verify it against all checkpoints seen so far, and return its entries."""
         answer = await self.http.get(f"{self.url}/checkpoint")
         size, head = self.opened(answer.raise_for_status().text)
         entries = await self.entries(size)

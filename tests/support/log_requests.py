@@ -1,4 +1,4 @@
-"""A successful request for each operation of the public log."""
+"""Factories of valid requests for the operations of the public transparency log."""
 
 from collections.abc import Awaitable, Callable, Mapping
 
@@ -7,7 +7,9 @@ from tests.support.world import Request, Who, World
 
 
 def _file(path: str) -> Callable[[World], Awaitable[Request]]:
-    """The request for a file of the log, which exists soon after the start."""
+    """Return a request factory for the log resource at ``path``. The factory waits until the log has its first
+    checkpoint.
+    """
 
     async def read(world: World) -> Request:
         public = world.as_(Who.PUBLIC)
@@ -22,7 +24,7 @@ def _file(path: str) -> Callable[[World], Awaitable[Request]]:
 
 
 async def _proof(world: World) -> Request:
-    """The proof of the first change of the register."""
+    """Build the request for the inclusion proof of the first change to the member register, once it is in the log."""
     public, path = world.as_(Who.PUBLIC), "/v1/log/proof?name=register/1"
 
     async def is_proved() -> bool:

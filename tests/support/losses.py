@@ -9,13 +9,15 @@ from shared.contracts.catalog import CATALOG, bindings_of
 from shared.messaging.bus import topic_matches
 
 Rows = Callable[[str, str], set[str]]
-"""Runs a query in a service's database. Arguments: database, SQL. Returns each row as a string."""
+"""A function that takes a database name and an SQL query, and returns each result row as a string."""
 
 Pair = tuple[str, str]
-"""A publisher and a consumer."""
+"""The names of a publishing service and a consuming service."""
 
 REPLAY_REQUESTED = ".replay.requested.v1"
-"""These events are not counted. A service that has not started yet may miss one, but they are repeated."""
+"""Type suffix of replay requests, which are not counted: a service may miss one before it starts, but they are
+repeated.
+"""
 
 _UNDELIVERED: Mapping[Literal["webhook", "message"], str] = {
     "webhook": "SELECT id FROM webhook_deliveries WHERE status <> 'delivered'",
@@ -24,7 +26,7 @@ _UNDELIVERED: Mapping[Literal["webhook", "message"], str] = {
 
 
 def heard() -> Mapping[Pair, Sequence[str]]:
-    """The event types that each consumer gets from each publisher, according to the catalogue."""
+    """Return the event types for each ``(publisher, consumer)`` pair, according to the event catalog."""
     types: dict[Pair, list[str]] = defaultdict(list)
     publishers = {t: e.publisher for t, e in CATALOG.items() if not t.endswith(REPLAY_REQUESTED)}
     for listener in {name for entry in CATALOG.values() for name in entry.listeners}:
@@ -36,15 +38,16 @@ def heard() -> Mapping[Pair, Sequence[str]]:
 
 
 def losses(rows: Rows) -> list[str]:
-    """One line per problem: events that were not handled or never published, and webhooks that were not delivered.
+    """Return a message for each problem: unhandled events, handled events that were never published, undelivered
+    webhooks.
 
-    It is also a problem if a publisher has no events for one of its consumers, because then nothing was tested.
+    A publisher with no events for one of its consumers is also reported, because then nothing was tested.
     """
     return [*_lost_events(rows), *_lost_webhooks(rows)]
 
 
 def counted(rows: Rows) -> str:
-    """One line with the numbers of events and webhooks."""
+    """Return a one-line summary of the numbers of published events and webhook deliveries."""
     events = ", ".join(
         f"{len(_announced(rows, publisher, types))} of {publisher} by {listener}"
         for (publisher, listener), types in sorted(heard().items())
@@ -65,7 +68,7 @@ def _lost_events(rows: Rows) -> Iterator[str]:
             yield f"{listener} has not handled {len(announced - handled)} events of {publisher}"
         if handled - announced:
             yield f"{listener} has handled {len(handled - announced)} events that {publisher} did not publish"
-        if not announced and types != [RegisterChangeRefused.type]:  # only after an error
+        if not announced and types != [RegisterChangeRefused.type]:  # published only after an error
             yield f"{publisher} has published no events for {listener}"
 
 

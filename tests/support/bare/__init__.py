@@ -1,1 +1,1 @@
-"""A bare Debian server with a real systemd, and what surrounds it, for tests of the installer."""
+"""A fresh Debian server with a real systemd, and an SFTP backup server, for testing the installer."""

@@ -1,4 +1,4 @@
-"""OpenSSH's SFTP server as a place for backups. It listens only on the sockets of the servers that it serves."""
+"""An OpenSSH SFTP server as a backup destination. It listens only on sockets of the test servers attached to it."""
 
 import os
 import socket
@@ -21,7 +21,8 @@ Subsystem sftp internal-sftp
 ForceCommand internal-sftp
 DisableForwarding yes
 """
-# A layer above a new server. The packages are only unpacked, which takes a fraction of the time.
+# Builds an overlay layer on top of a fresh Debian system. The packages are only unpacked, which is much faster than
+# installing them.
 _LAYER = f"""
 mkdir layer work root unpacked
 for package in "$2"/*.deb; do dpkg-deb --extract "$package" unpacked; done
@@ -47,7 +48,11 @@ exec chroot root "$@"
 
 
 class BackupPlace:
-    """Keeps its files in ``folder``. ``files``: the account's home. While ``on`` is false, it hangs up at once."""
+    """An SFTP server for backups that stores its data in ``folder``.
+
+    ``files`` is the home directory of the SFTP account. While ``on`` is false, the server closes every connection
+    immediately.
+    """
 
     url = f"sftp://{ACCOUNT}:{PASSWORD}@{HOST}"
 
@@ -79,14 +84,14 @@ class BackupPlace:
             session.wait()
 
     def serve(self, server: BareServer) -> None:
-        """Let ``server`` find this place as ``HOST``, on port 22."""
+        """Make this SFTP server reachable from ``server`` under the name ``HOST``, on port 22."""
         listener = server.listen(HOST, 22)
         thread = threading.Thread(target=self._accept, args=(listener,), daemon=True)
         thread.start()
         self._listeners.append((listener, thread))
 
     def change_key(self) -> None:
-        """Show another host key from here on, as a machine would that took the place of this one."""
+        """Generate a new SSH host key, as if another machine had replaced this one."""
         (self._folder / "keys/host_key").unlink(missing_ok=True)
         draw = ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", "/mnt/host_key"]
         subprocess.run([*self._inside, *draw], cwd=self._folder, check=True)

@@ -1,4 +1,7 @@
-"""A new Debian server that a real systemd has booted. It has no way out, and ends with the process that started it."""
+"""A fresh Debian server, booted by a real systemd in a container.
+
+The server has no outside network access, and shuts down when the process that started it exits.
+"""
 
 import socket
 import subprocess
@@ -19,12 +22,13 @@ from tests.support.certificates import Authority, authority, pem
 from tests.support.containers.machine import ADDRESS, Machine
 
 HOST = "gongyue.association.local"
-"""The server's name. For a name in ``.local``, Caddy signs the certificate itself."""
+"""The server's host name. Caddy issues certificates for ``.local`` names from its own CA."""
 MEMORY = 1024**3
 BOOT_SECONDS = 60
 
 _PATH = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin"}
-# The test closes the pipe at its end, even if it was killed. A cgroup can only go after its processes.
+# Waits until the pipe closes, which happens when the test process exits, even if it is killed. A cgroup can be removed
+# only after its processes have exited.
 _CLEAR_AWAY = """
 read -r _
 folder=$1
@@ -37,7 +41,7 @@ for group; do
 done
 rm -rf "$folder"
 """
-# nspawn gives a server the kind of cgroups that it finds, and Debian has the unified kind.
+# systemd-nspawn gives the server the cgroup version that it finds mounted, and Debian uses the unified hierarchy (v2).
 _COPY = """
 mkdir upper work root
 mount -t overlay -o "lowerdir=$DEBIAN,upperdir=upper,workdir=work,volatile" overlay root
@@ -62,7 +66,7 @@ echo $$ >/run/cgroup/payload/login/cgroup.procs
 {_JOIN_MEMORY}
 exec nsenter --target="$first" --all runuser --login {system.ACCOUNT} --command "$1"
 """
-# Caddy's account comes with its package, so it fetches the authority itself.
+# The caddy user does not exist until its package is installed, so the service copies the CA files itself at startup.
 _CADDY = """[Service]
 ExecStartPre=mkdir -p /var/lib/caddy/.local/share/caddy/pki/authorities
 ExecStartPre=cp -rT /usr/local/share/authority /var/lib/caddy/.local/share/caddy/pki/authorities/local
@@ -70,11 +74,14 @@ ExecStartPre=cp -rT /usr/local/share/authority /var/lib/caddy/.local/share/caddy
 
 
 class BareServer:
-    """On it, apt can install ``packages``, and pip what the texts in ``locks`` name.
+    """A fresh Debian server on which apt can install ``packages`` and pip can install the requirements in ``locks``.
 
-    ``authority``: the server trusts it, and its Caddy signs below it. ``root``: the server's files; an absolute link
-    among them leads out of it. ``peak``: the most bytes that its programs held, without the cache of files.
-    It stays 0, and memory has no limit, where this machine has only unified cgroups.
+    ``locks`` holds the contents of lock files. Attributes:
+
+    - ``authority``: the CA that the server trusts and that Caddy uses as its root.
+    - ``root``: the path of the server's file system. Absolute symlinks in it resolve to the host's files.
+    - ``peak``: the peak memory use of the server's processes in bytes, excluding the page cache. On a host with only
+      cgroup v2, it stays 0 and memory is not limited.
     """
 
     authority: Authority
@@ -131,7 +138,9 @@ class BareServer:
         self._stack.close()
 
     def start(self, command: str, **options: Any) -> subprocess.Popen[str]:
-        """Start a shell line after the login of an account with sudo. ``options``: those of ``subprocess.Popen``."""
+        """Start a shell command on the server, logged in as a user with sudo. ``options`` go to
+        ``subprocess.Popen``.
+        """
         pipes = dict.fromkeys(["stdin", "stdout", "stderr"], subprocess.PIPE)
         return self._machine.start(
             ["sh", "-ec", _LOG_IN, "log-in", command],
@@ -141,28 +150,33 @@ class BareServer:
     def run(
         self, command: str, *, input: str = "", check: bool = True, timeout: float = 600
     ) -> subprocess.CompletedProcess[str]:
-        """Like ``start``, but wait for the end. With ``check``, a failure fails the test with all that was printed."""
+        """Run a shell command on the server and wait for it to finish.
+
+        With ``check``, a non-zero exit status fails the test and shows the command's output.
+        """
         process = self.start(command)
         printed = process.communicate(input, timeout)
         done = subprocess.CompletedProcess(command, process.returncode, *printed)
         return _checked(done) if check else done
 
     def put(self, path: str, content: str | bytes) -> None:
-        """Write a file of root's, and the folders above it."""
+        """Write a root-owned file on the server, creating its parent directories."""
         file = self.root / path.lstrip("/")
         file.parent.mkdir(parents=True, exist_ok=True)
         file.write_bytes(content.encode() if isinstance(content, str) else content)
 
     def listen(self, host: str, port: int) -> socket.socket:
-        """A socket for a server of the test, which this server finds as ``host``."""
+        """Return a listening socket for a mock service, which this Debian server can reach as ``host`` on ``port``."""
         return self._machine.listen(host, port)
 
     def port(self, number: int) -> int:
-        """A port here, on 127.0.0.1, that leads to the port ``number`` on the server's 127.0.0.1."""
+        """Forward a free local port on 127.0.0.1 to port ``number`` on the server's loopback, and return the local
+        port.
+        """
         return self._machine.port(number)
 
     def client(self, **options: Any) -> httpx.AsyncClient:
-        """A client for ``https://HOST``, which checks the certificate. ``options``: those of httpx."""
+        """Return an HTTP client for ``https://HOST`` that verifies the certificate. ``options`` go to httpx."""
         admission = self._folder / "https"
         if not admission.exists():
             with socket.create_server(
@@ -174,7 +188,7 @@ class BareServer:
         return httpx.AsyncClient(transport=transport, **(usual | options))
 
     def reboot(self) -> None:
-        """Shut down and boot. Sockets, ports and clients stay."""
+        """Reboot the server. Listening sockets, forwarded ports and clients remain usable."""
         self.run("sudo systemctl poweroff", check=False)
         self._started[-1].wait(3 * BOOT_SECONDS)
         empty = "find /run/cgroup -mindepth 1 -depth -type d -exec rmdir {} +"
@@ -208,7 +222,7 @@ class BareServer:
             )
         self._started.append(nspawn)
         deadline = time.monotonic() + BOOT_SECONDS
-        ask = "systemctl is-system-running"  # with --wait, it can miss the end of the boot and hang
+        ask = "systemctl is-system-running"  # no --wait: it can miss the end of the boot and hang
         while self.run(ask, check=False).stdout.strip() not in ("running", "degraded"):
             assert nspawn.poll() is None, console.read_text()
             assert time.monotonic() < deadline, console.read_text()
@@ -221,7 +235,10 @@ class BareServer:
 
 
 def _new_cgroup(controller: str, name: str) -> Path | None:
-    """A cgroup below that of this process, so that its limits hold. The controller of the unified ones is ``""``."""
+    """Create a child of this process's cgroup, so that the parent's limits still apply, and return its path.
+
+    Pass ``""`` as ``controller`` for the unified hierarchy. Return None if the host does not have the controller.
+    """
     for line in Path("/proc/self/cgroup").read_text().splitlines():
         _, kind, path = line.split(":", 2)
         if kind == controller:

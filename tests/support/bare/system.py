@@ -1,4 +1,4 @@
-"""What a bare server is made of, fetched once and kept below ``.cache``: Debian, its packages, and wheels."""
+"""Downloads for the Debian test server (base system, packages and wheels), cached in ``.cache``."""
 
 import hashlib
 import os
@@ -14,10 +14,10 @@ import pytest
 from tests.support.downloads import CACHE, alone_in
 
 FOLDER = CACHE.resolve() / "bare"
-SUITE = os.environ.get("TEST_DEBIAN_SUITE", "bookworm")  # noqa: TID251 - no setting of the product
+SUITE = os.environ.get("TEST_DEBIAN_SUITE", "bookworm")  # noqa: TID251 - not a product setting
 ACCOUNT = "office"
 
-# The lists of packages leave the system, so that it must run `apt-get update`, as a new server must.
+# The package lists are moved out of the system, so that it needs `apt-get update` like any new server.
 _DEBIAN = f"""
 mkdir -p root/etc/dpkg/dpkg.cfg.d
 printf '%s\\n' force-unsafe-io 'path-exclude=/usr/share/doc/*' 'path-exclude=/usr/share/man/man?/*' \\
@@ -57,23 +57,26 @@ printf 'Date: %s\\nSHA256:\\n %s %s Packages\\n' \\
 
 
 def debian(suite: str) -> Path:
-    """The files of a new server. Skips the test where none can be made."""
+    """Return the root directory of a fresh Debian system. Skip the test if root access or the tools are missing."""
     if os.geteuid() != 0 or not all(map(shutil.which, ["debootstrap", "systemd-nspawn", "ip"])):
         pytest.skip("needs root, and the packages debootstrap, systemd-container and iproute2")
     return made(suite, _DEBIAN, suite) / "root"
 
 
 def packages(suite: str, names: Iterable[str]) -> Path:
-    """A source for apt with these packages and all that they need on a new server."""
+    """Return a local apt repository with the named packages and the dependencies that a fresh system needs."""
     return made(f"{suite}-packages", _PACKAGES, debian(suite).parent, *sorted(names))
 
 
 def wheels(source: Path, locks: Iterable[str]) -> Path:
-    """A folder with the wheels of these texts of lock files, for the Python among the packages of ``source``."""
+    """Download the wheels pinned in ``locks`` (the contents of lock files) and return their directory.
+
+    The wheels match the Python version in the apt repository ``source``.
+    """
     index = (source / "Packages").read_text()
     python = re.search(r"^Package: python(3\.\d+)$", index, re.MULTILINE)
     folder = FOLDER / f"wheels-{python[1].replace('.', '') if python else 'none'}"
-    # One entry of a lock is a line with those that continue it.
+    # Join continuation lines, so that each requirement is one line.
     entries = {line for lock in locks for line in lock.replace("\\\n", "").splitlines()}
     with alone_in(folder):
         here = {hashlib.sha256(file.read_bytes()).hexdigest() for file in folder.glob("*.whl")}
@@ -81,7 +84,7 @@ def wheels(source: Path, locks: Iterable[str]) -> Path:
         missing = {entry for entry, sums in hashes.items() if sums and not sums & here}
         while missing:
             assert python, "wheels need a Python among the packages"
-            # pip takes one version of a name at a time.
+            # pip accepts only one version of a package per run.
             batch = {entry.partition("==")[0]: entry for entry in missing}.values()
             pip = [sys.executable, "-m", "pip", "download", "--no-deps", "--only-binary=:all:"]
             wanted = [f"--python-version={python[1]}", "--requirement=/dev/stdin"]
@@ -91,7 +94,10 @@ def wheels(source: Path, locks: Iterable[str]) -> Path:
 
 
 def made(name: str, script: str, *arguments: str | Path) -> Path:
-    """The folder that a shell script has filled. It runs once for the same text and arguments."""
+    """Run a shell script in a cache directory and return the directory.
+
+    The script runs only once for the same script text and arguments.
+    """
     key = hashlib.sha256(repr((script, arguments)).encode()).hexdigest()[:12]
     folder = FOLDER / f"{name}-{key}"
     with alone_in(folder):
