@@ -1,4 +1,4 @@
-"""A real SMTP server on this machine that keeps the e-mail it gets."""
+"""A local SMTP server that stores the e-mails it receives."""
 
 import asyncio
 import socket
@@ -16,12 +16,14 @@ LATE_SECONDS = 600
 
 
 class Mailbox:
-    """An SMTP server's handler. ``refusals``: the response to a sender or recipient, by address, or to all e-mail, by ``DATA``.
+    """An aiosmtpd handler that stores received e-mails and can simulate rejections and delays.
 
-    ``url``: for the settings.
+    ``refusals`` maps a sender or recipient address to an SMTP error reply; the key ``DATA`` applies to all e-mails.
+    ``url`` is the server's URL for the SMTP setting.
 
-    It answers each e-mail after ``seconds``, and refuses what ``fault_in`` finds. For addresses in ``slow_recipients`` it waits
-    before the sender transmits the e-mail instead, so that a sender that is killed meanwhile has delivered nothing.
+    The server confirms each e-mail after ``seconds``, and rejects those for which ``rejection_reason`` returns a
+    reason. For addresses in ``slow_recipients``, the delay comes before the message is transmitted, so that a sender
+    killed during the delay has delivered nothing.
     """
 
     def __init__(self, seconds: float) -> None:
@@ -67,12 +69,12 @@ class Mailbox:
         return "250 OK, kept"
 
     def to(self, address: str) -> list[EmailMessage]:
-        """The e-mail to this address, in the order of its arrival."""
+        """Return the e-mails sent to ``address``, in order of arrival."""
         return [email for email in self.received if email["To"] == address]
 
 
 def fault_in(email: EmailMessage, content: bytes) -> str | None:
-    """Why large providers would refuse an e-mail, or take it for spam. None if they would not."""
+    """Return the reason why large providers would reject the e-mail or treat it as spam, or None if there is none."""
     if not email["Message-ID"]:
         return "Messages missing a valid Message-ID header are not accepted"
     if not email["Date"] or abs(email["Date"].datetime.timestamp() - time.time()) > LATE_SECONDS:
@@ -92,11 +94,10 @@ async def mailbox(
     protocol: Callable[..., SMTP] = SMTP,
     **options: Any,
 ) -> AsyncIterator[Mailbox]:
-    """Run a mail server until the block ends. With ``tls``, connections begin with a handshake.
+    """Run an SMTP server for the duration of the block, and yield the ``Mailbox`` that collects its e-mails.
 
-    ``listener``: its socket, by default a new one on a free port.
-
-    ``options``: those of aiosmtpd, for example to ask for a password.
+    With ``tls``, the server uses implicit TLS. ``listener`` is its socket, by default a new one on a free port.
+    ``options`` go to aiosmtpd, for example to require a password.
     """
     box = Mailbox(seconds)
     loop = asyncio.get_running_loop()

@@ -53,7 +53,8 @@ def downgrade() -> None:
 
 
 async def steps(url: str, tables: Sequence[sa.MetaData]) -> tuple[str, str]:
-    """The code of ``upgrade()`` and ``downgrade()`` between the database at ``url`` and ``tables``.
+    """Return the bodies of ``upgrade()`` and ``downgrade()`` that migrate the database at ``url`` to ``tables`` and
+    back.
 
     Both are ``pass`` if there is no difference.
     """
@@ -77,7 +78,9 @@ def _rendered(connection: sa.Connection, tables: Sequence[sa.MetaData]) -> tuple
 
 
 def _plain_type(kind: str, item: Any, _context: AutogenContext) -> str | Literal[False]:
-    """Replace our column types by those of SQLAlchemy, so that later changes of ours do not affect old migrations."""
+    """Render the project's column types as plain SQLAlchemy types, so that changing them does not affect old
+    migrations.
+    """
     is_resource_error = isinstance(item, sa.TypeDecorator) and type(item).__module__.startswith(
         "shared."
     )
@@ -92,7 +95,9 @@ def _shortened(code: str) -> str:
 
 
 def next_revision(service: Service, url: str) -> str:
-    """The source code of the next migration of ``service``. Migrates the empty database at ``url`` for it."""
+    """Return the source code of the service's next migration. ``url`` must be an empty database, which gets
+    migrated.
+    """
     before = len(list((service.migrations / "versions").glob("*.py")))
     if before:
         migrate(url, service.migrations)

@@ -1,4 +1,4 @@
-"""Successful requests for the operations that put a mistake right. Each waits for a second officer."""
+"""Factories of valid requests for the operations that correct mistakes. Each needs a second officer's approval."""
 
 from deploy.demo.caller import if_match, path_of
 from tests.support.member_requests import post

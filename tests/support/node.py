@@ -1,4 +1,4 @@
-"""Packages for Node.js that tests use. They are installed once, below ``.cache``."""
+"""Node.js packages used by tests. They are installed once, in ``.cache``."""
 
 import shutil
 import subprocess
@@ -13,7 +13,10 @@ SECONDS = 180
 
 
 def node_with(*packages: str) -> str:
-    """The path of Node, with ``packages`` (each with its version) installed in ``FOLDER``. Skips the test without Node."""
+    """Install the npm ``packages`` (each with its version) in ``FOLDER`` if needed, and return the path of ``node``.
+
+    Skip the test if Node.js or npm is not installed.
+    """
     node, npm = shutil.which("node"), shutil.which("npm")
     if node is None or npm is None:
         pytest.skip("needs node and npm")

@@ -1,4 +1,4 @@
-"""One service alone: its clock, its timers and its database are in the hands of the test."""
+"""Test harnesses for a single service, with direct control over its clock, timers and database."""
 
 import asyncio
 from collections.abc import Callable, Sequence
@@ -32,7 +32,7 @@ async def migrated(
     settings: type[ServiceSettings],
     suite: SuiteSettings = SUITE,
 ) -> Service:
-    """The service with a new database, whose tables were created by its migrations."""
+    """Return the service, configured with a new database whose tables were created by its migrations."""
     service = declare(settings(), suite)
     url = await asyncio.to_thread(
         postgres.clone, service.name, lambda url: upgrade(url, service.migrations)
@@ -41,7 +41,7 @@ async def migrated(
 
 
 class ServiceOffice:
-    """A running service."""
+    """Test harness for one running service, with helpers to query its database and run its timers."""
 
     def __init__(self, app: RunningApp, service: Service) -> None:
         self.app = app
@@ -50,21 +50,20 @@ class ServiceOffice:
 
     @property
     def database(self) -> Database:
-        """The database of the service."""
         return self.app.database
 
     async def scalar(self, statement: str, **values: Any) -> Any:
-        """The first value that a query returns."""
+        """Run an SQL query on the service's database and return the first value."""
         async with self.database.begin() as tx:
             return await tx.value(text(statement), **values)
 
     async def execute(self, statement: str, **values: Any) -> None:
-        """Run a statement."""
+        """Execute an SQL statement on the service's database and commit it."""
         async with self.database.begin() as tx:
             await tx.run(text(statement), **values)
 
     async def waits_for_lock(self, waiting: int = 1) -> None:
-        """Wait until at least ``waiting`` transactions wait for a lock."""
+        """Wait until at least ``waiting`` transactions are blocked on a lock."""
         await eventually(
             lambda: self.scalar(
                 "SELECT count(*) >= :waiting FROM pg_stat_activity"
@@ -74,12 +73,15 @@ class ServiceOffice:
         )
 
     async def run_timer(self, name: str, *, in_a_race: bool = False) -> int:
-        """Run a timer until nothing is due. Returns how many items it processed."""
+        """Run the named timer until nothing is due, and return the number of items it processed."""
         return await run_timer(self.service, self.database, name, in_a_race=in_a_race)
 
 
 class RosterOffice(ServiceOffice):
-    """A service that receives the changes of a made-up register. Each member has the representative ``rep of <id>``."""
+    """Test harness for a service whose local copy of the member register (the roster) is fed from a fake register.
+
+    Each member has a representative with the subject ``rep of <id>``.
+    """
 
     def __init__(self, app: RunningApp, service: Service, now: datetime) -> None:
         super().__init__(app, service)
@@ -89,18 +91,20 @@ class RosterOffice(ServiceOffice):
         self._told = 0
 
     async def tell(self, *, again: bool = False) -> None:
-        """Enter the changes since the last call in the roster, or all of them ``again``."""
+        """Apply the register changes since the last call to the service's roster. With ``again``, resend all
+        changes.
+        """
         changes = self.register.changes[0 if again else self._told :]
         self._told = self.register.version
         async with self.database.begin() as tx:
             await self.hear(tx, changes)
 
     async def hear(self, tx: Transaction, changes: Sequence[RegisterChange]) -> None:
-        """What the service does with changes that arrive."""
+        """Apply register changes as the service does when it receives them."""
         await enter_changes(tx, changes)
 
     async def member(self, *sectors: str, scope: Scope, former: str | None = None) -> str:
-        """Add a member, or make a ``former`` one a member again. Returns its id."""
+        """Add a member with a representative, or readmit the ``former`` member, and return the member id."""
         unit = self.register.accede(former, *sectors)
         subject = Subject(ISSUER, f"rep of {unit}")
         self.mandates[unit] = self.register.appoint(unit, subject, scope)
@@ -108,15 +112,15 @@ class RosterOffice(ServiceOffice):
         return unit
 
     async def end(self, unit: str, ending: Ending = Ending.WITHDRAWN) -> None:
-        """End the membership of a unit."""
+        """Terminate the membership of ``unit`` and update the service's roster."""
         self.register.end(unit, ending)
         await self.tell()
 
     def as_member(self, unit: str) -> Caller:
-        """The representative of a unit."""
+        """Return an API client for the representative of the member ``unit``."""
         return self.app.as_(f"rep of {unit}", member=unit)
 
     async def advance(self, span: timedelta) -> None:
-        """Set procedure time ahead of real time by ``span``. This replaces an earlier ``span``."""
+        """Set the service's test clock ``span`` ahead of real time. This replaces any earlier offset."""
         async with self.database.begin() as tx:
             await tx.save(test_clock, {"only": True, "advance": span})

@@ -1,4 +1,4 @@
-"""What a page of another origin sends to the provider."""
+"""The OAuth requests that a web app on another origin sends to the built-in sign-in provider."""
 
 from base64 import urlsafe_b64encode
 from hashlib import sha256
@@ -14,23 +14,23 @@ CHALLENGE = urlsafe_b64encode(sha256(VERIFIER.encode()).digest()).decode().rstri
 
 
 def authorize(**changes: str) -> str:
-    """The address to which the page sends its visitor."""
+    """Return the authorization URL, with a PKCE challenge, to which the app redirects its user."""
     asked = {"client_id": "pages", "redirect_uri": f"{PORTAL}/signed-in", "scope": "openid"}
     asked |= {"code_challenge": CHALLENGE, "code_challenge_method": "S256"}
     return f"/issuer/authorize?{urlencode(asked | changes)}"
 
 
 def for_code(back: httpx.Response) -> dict[str, str]:
-    """The form that gets tokens after the redirect ``back``."""
+    """Return the token request form that exchanges the authorization code in the redirect response ``back``."""
     code = httpx.URL(back.headers["location"]).params["code"]
     return {"grant_type": "authorization_code", "code": code, "code_verifier": VERIFIER}
 
 
 def for_renewal(tokens: dict[str, Any]) -> dict[str, str]:
-    """The form that renews ``tokens``."""
+    """Return the token request form that uses the refresh token in ``tokens``."""
     return {"grant_type": "refresh_token", "refresh_token": tokens["refresh_token"]}
 
 
 def claims_in(token: str) -> dict[str, Any]:
-    """What a token says."""
+    """Decode a JWT's claims without verifying its signature."""
     return jwt.decode(token, options={"verify_signature": False})

@@ -1,4 +1,4 @@
-"""A successful request for each operation on oversight reports."""
+"""Factories of valid requests for the operations on oversight reports (complaints about the association's office)."""
 
 import base64
 
@@ -10,7 +10,7 @@ REPORT = {"text": "秘书处人员未回避。"}
 
 
 def a_sealed_message() -> str:
-    """A message in base64, encrypted with a random key."""
+    """Return a base64-encoded message that is encrypted with a random key."""
     return base64.b64encode(Sealer("", "").seal(REPORT, new_code()).sealed).decode()
 
 

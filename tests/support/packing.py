@@ -1,4 +1,4 @@
-"""What becomes of a zip file that somebody unpacks, looks at, and packs again."""
+"""Simulate a user unpacking a zip file, browsing it and zipping it again."""
 
 from pathlib import Path
 from zipfile import ZipFile
@@ -14,7 +14,10 @@ EXTRAS = (
 
 
 def packed_again(file: Path, again: Path, top: str = "", slash: str = "/") -> Path:
-    """A copy in another order, below the folder ``top``, with what Windows and macOS add."""
+    """Repack the zip ``file`` as ``target``, with the metadata files that Windows and macOS add, and return ``target``.
+
+    The entries are in reverse order, below the directory ``top``, with ``slash`` as the path separator.
+    """
     with ZipFile(file) as first, ZipFile(again, "w") as second:
         entries = {top + name: first.read(name) for name in reversed(first.namelist())}
         entries |= {top + name: b"" for name in EXTRAS if top + name}

@@ -22,7 +22,7 @@ async def side(
     listens: Sequence[str] = (),
     handlers: EventHandlers | None = None,
 ) -> AsyncIterator[Ingestor]:
-    """Run the relay, ingestor and handler of service ``name`` until the block ends."""
+    """Run the outbox relay, event consumer and event handlers of the service ``name`` for the duration of the block."""
     handler = EventDispatcher(database, handlers or {})
     ingestor = Ingestor(database, handler)
     relay = Relay(database, bus, has_consumer=lambda _type: True)
@@ -31,7 +31,7 @@ async def side(
 
 
 async def hear(database: Database, handlers: EventHandlers, announced: Sequence[Envelope]) -> None:
-    """Store the events ``announced`` in this order, and handle all that can be handled."""
+    """Store ``events`` in the event inbox in this order, then run the handlers until nothing more can be handled."""
     handler = EventDispatcher(database, handlers)
     await Ingestor(database, handler).ingest([event.to_json() for event in announced])
     while await handler.handle_waiting():

@@ -1,4 +1,4 @@
-"""A successful request for each operation on requests to delete personal data."""
+"""Factories of valid requests for the operations on requests to delete personal data."""
 
 from deploy.demo.caller import path_of
 from shared.kernel.ids import new_id
@@ -13,7 +13,7 @@ def _of_somebody() -> dict[str, str]:
 
 
 async def a_request(world: World) -> str:
-    """The path of a request that a registrar has entered for somebody of whom nothing is stored."""
+    """Create a deletion request as a registrar, for a person with no stored data, and return its API path."""
     return path_of(await world.as_(Who.REGISTRAR).post(DELETIONS, _of_somebody(), expect=201))
 
 

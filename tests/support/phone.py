@@ -1,4 +1,4 @@
-"""The phone of an officer."""
+"""A simulated authenticator app for officers' two-factor authentication."""
 
 import time
 
@@ -10,14 +10,19 @@ STEP = 30
 
 
 class Phone:
-    """An authenticator app. A number counts once, but those of the half minutes before and after this one count, too."""
+    """A TOTP authenticator app that never returns the same code twice.
+
+    The server accepts each code only once, but also accepts the codes of the previous and the next 30-second step.
+    """
 
     def __init__(self, secret: str) -> None:
         self._app = TOTP(secret)
         self._step = 0
 
     async def number(self) -> str:
-        """The earliest number that is unused, and counts for five more seconds."""
+        """Return the earliest unused TOTP code that stays valid for at least five seconds, waiting for it if
+        necessary.
+        """
         self._step = max(self._step + 1, int(time.time() + 5) // STEP - 1)
 
         async def counts() -> bool:

@@ -1,4 +1,4 @@
-"""Makes the pictures of the README and of “Help” in each language: ``make pictures``."""
+"""Generate the screenshots for the README and the Help pages in each language (``make pictures``)."""
 
 import asyncio
 from pathlib import Path
@@ -28,14 +28,16 @@ OF_THE_MANUAL = {
     "report": ("secretary", "/figures", "main h1", "main section"),
     "ballot": ("secretary", "/try/recount", "main .over", ".verdict"),
 }
-"""For each picture: who looks at which page, and the elements with which it begins and ends."""
+"""The Help screenshots by name: the user, the page path, and CSS selectors of the first and last element shown."""
 
 NARROW, WITH_MENU = 720, 960
-"""Narrow pictures can be read on a phone, and are small files."""
+"""Screenshot widths in pixels. Narrow screenshots are readable on a phone and make small files."""
 
 
 async def take_for_the_manual(page: Page, url: str, language: str) -> None:
-    """Save them among the files of the pages, which every deployment has."""
+    """Take the Help screenshots in one language and save them in the portal's static files, which every deployment
+    has.
+    """
     for name, (person, path, first, last) in OF_THE_MANUAL.items():
         width = WITH_MENU if first == ".work" else NARROW
         await page.set_viewport_size({"width": width, "height": 2000})
@@ -57,9 +59,9 @@ async def take_for_the_manual(page: Page, url: str, language: str) -> None:
 
 
 async def take_pictures(suite: EmbeddedSuite, keys: Path) -> None:
-    """Fill the suite with the example association, and show its open ballot as member A sees it, down to what changes.
+    """Load the demo data, then take the screenshots for the README and the Help pages.
 
-    Then take the pictures of the manual.
+    The README screenshot shows the open ballot as member A sees it, down to the proposed changes.
     """
     async with serving(suite), chromium() as browser:
         await fill_example(suite, Console(quiet=True), keys)
@@ -77,7 +79,7 @@ async def take_pictures(suite: EmbeddedSuite, keys: Path) -> None:
 
 
 def main() -> None:
-    """Start a suite and take the pictures."""
+    """Start the suite on a temporary database and take the screenshots."""
     logs.configure(json=False, level="WARNING")
     FOLDER.mkdir(exist_ok=True)
     with TemporaryDirectory() as keys, EmbeddedPostgres() as postgres:

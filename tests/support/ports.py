@@ -1,4 +1,4 @@
-"""Ports for the servers of tests."""
+"""Port allocation for test servers."""
 
 import secrets
 import socket
@@ -6,7 +6,7 @@ from contextlib import suppress
 
 
 def free_port() -> int:
-    """A free port on 127.0.0.1, below those that the system gives to outgoing connections meanwhile."""
+    """Return a free port on 127.0.0.1, below the ephemeral range so that no outgoing connection takes it before use."""
     while True:
         port = secrets.choice(range(10_000, 30_000))
         with socket.socket() as probe, suppress(OSError):

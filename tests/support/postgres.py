@@ -29,7 +29,7 @@ SHARED_TABLES = (event_tables.metadata, roster.metadata, rulebooks.metadata)
 
 
 class TestPostgres:
-    """The server of a test run. It clones databases from templates, which are created once."""
+    """The PostgreSQL server of a test run. It clones databases from templates, which are created once."""
 
     __test__ = False
 
@@ -48,13 +48,13 @@ class TestPostgres:
             shutil.rmtree(self._folder, ignore_errors=True)
 
     def url(self, name: str) -> str:
-        """The URL of the database ``name``, with its owner as role."""
+        """Return the URL for connecting to the database ``name`` as its owner."""
         return self.server.url(name, "tester")
 
     def clone(self, template: str, fill: Callable[[str], None]) -> str:
-        """Create a database from ``template``. ``fill(url)`` creates the template's tables at its first use.
+        """Create a database from ``template`` and return its URL.
 
-        Returns the new database's URL.
+        ``fill(url)`` creates the template's tables when the template is first used.
         """
         original = self.template(f"template_{template}", "tester", fill)
         name = f"{template}_{next(self._numbers)}"
@@ -63,7 +63,7 @@ class TestPostgres:
         return self.url(name)
 
     def template(self, name: str, owner: str, fill: Callable[[str], None]) -> str:
-        """The database ``name`` of the role ``owner``, which ``fill(url)`` fills at its first use. Returns the name."""
+        """Create the template database ``name`` on first use, populate it with ``fill(url)``, and return its name."""
         if name not in self._templates:
             self.server.create_database(name, owner=owner)
             fill(self.server.url(name, owner))
@@ -72,7 +72,7 @@ class TestPostgres:
 
     @contextmanager
     def giving_back(self) -> Iterator[None]:
-        """Drop the databases created in the block, in groups of at least 20."""
+        """Drop the databases created in the block. They are dropped later, in batches of at least 20."""
         before = len(self._in_use)
         yield
         self._unused += self._in_use[before:]
@@ -82,13 +82,13 @@ class TestPostgres:
             self._unused.clear()
 
     def new_database(self) -> str:
-        """Create a database with only the tables that all services share. Returns its URL."""
+        """Create a database with only the tables that all services share, and return its URL."""
         return self.clone("shared", lambda url: create_tables(url, (*SHARED_TABLES, acts.metadata)))
 
 
 @asynccontextmanager
 async def connected(url: str) -> AsyncIterator[asyncpg.Connection]:
-    """A plain connection to the database at ``url``."""
+    """Open a raw asyncpg connection to the database at ``url`` for the duration of the block."""
     connection = await asyncpg.connect(url.replace("+asyncpg", "", 1))
     try:
         yield connection
@@ -97,7 +97,9 @@ async def connected(url: str) -> AsyncIterator[asyncpg.Connection]:
 
 
 def _folder_in_memory() -> Path | None:
-    """A folder in memory, where cloning a database is ten times faster. None if there is too little memory."""
+    """Return a directory in ``/dev/shm``, where cloning a database is ten times faster, or None if there is too little
+    space.
+    """
     memory = Path("/dev/shm")
     if not memory.is_dir():
         return None

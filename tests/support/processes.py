@@ -9,7 +9,7 @@ from contextlib import asynccontextmanager
 
 
 class Kept:
-    """A worker process that is restarted when it ends."""
+    """A worker subprocess that is restarted whenever it exits."""
 
     def __init__(self, arguments: Sequence[str]) -> None:
         self._arguments = arguments
@@ -17,7 +17,7 @@ class Kept:
         self.starts = 0
 
     async def keep(self) -> None:
-        """Run the worker until this coroutine is cancelled."""
+        """Run the worker, restarting it after each exit, until this coroutine is cancelled."""
         try:
             while True:
                 self.starts += 1
@@ -29,7 +29,7 @@ class Kept:
             await self.kill()
 
     async def kill(self) -> None:
-        """Kill the process with SIGKILL. ``keep`` restarts it."""
+        """Kill the process with SIGKILL. ``supervise`` then restarts it."""
         process = self._process
         if process is not None and process.returncode is None:
             with contextlib.suppress(ProcessLookupError):
@@ -39,7 +39,7 @@ class Kept:
 
 @asynccontextmanager
 async def kept(*commands: Sequence[str]) -> AsyncIterator[list[Kept]]:
-    """Run a worker for each of ``commands`` until the block ends."""
+    """Run an auto-restarting worker process for each argument list in ``commands`` for the duration of the block."""
     workers = [Kept(arguments) for arguments in commands]
     tasks = [asyncio.create_task(worker.keep()) for worker in workers]
     try:

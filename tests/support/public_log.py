@@ -1,4 +1,4 @@
-"""Notifications with a public log, in the hands of a test."""
+"""Helpers for testing the public transparency log of the notifications service."""
 
 import base64
 from collections.abc import AsyncIterator
@@ -25,7 +25,7 @@ ORIGIN = "suite.test/v1/log"
 
 @asynccontextmanager
 async def office_with_log(service: Service, *seeds: bytes) -> AsyncIterator[Office]:
-    """Run the API on the database of ``service``, with a log that these keys sign."""
+    """Run the notifications API on the database of ``service``, with a public log signed by the keys from ``seeds``."""
     keys = ",".join(base64.b64encode(seed).decode() for seed in seeds or (SEED,))
     settings = NotificationsSettings(
         database_url=service.settings.database_url, log_keys=SecretStr(keys)
@@ -38,19 +38,19 @@ async def office_with_log(service: Service, *seeds: bytes) -> AsyncIterator[Offi
 
 
 def monitor(office: Office, series: int = 1, seed: bytes = SEED) -> LogMonitor:
-    """Somebody who knows the log's address and one of its keys."""
+    """Return an independent monitor for one series of the public log, which trusts the key derived from ``seed``."""
     url = f"/v1/log/{series}"
     return LogMonitor(office.app.http, url, LogKey(f"{ORIGIN}/{series}", seed).verifier)
 
 
 async def publish(office: Office) -> None:
-    """Sign a checkpoint, as if an hour had passed."""
+    """Make the public log sign a new checkpoint now, as if an hour had passed."""
     async with office.database.begin() as tx:
         await tx.run(text("UPDATE log_state SET signed_at = '-infinity'"))
     assert await office.run_timer("sign_checkpoint")
 
 
 async def deliver(office: Office, event: Event, sequence: int = 1) -> None:
-    """Let notifications handle an event of another service."""
+    """Have the notifications service consume an event from another service."""
     sent = envelope(event, id=new_id("evt"), sequence=sequence, time=office.register.now)
     await hear(office.database, office.service.handlers, [sent])

@@ -1,4 +1,4 @@
-"""Reads the pages and sends their forms over HTTP, without a browser."""
+"""An HTTP client that reads the portal's pages and submits their forms without a browser."""
 
 from collections.abc import Mapping
 from typing import Any
@@ -14,7 +14,7 @@ from tests.support.topologies import Suite
 
 
 class Reader:
-    """One person, or without ``sub`` the public. ``api``: the same person as a caller of the API."""
+    """A portal client signed in as ``sub``, or anonymous without it. ``api`` is an API client for the same person."""
 
     def __init__(
         self, suite: Suite, sub: str = "", *roles: Role, member: str | None = None
@@ -27,45 +27,47 @@ class Reader:
 
     @classmethod
     def of_unit(cls, suite: Suite, unit: str) -> "Reader":
-        """The legal representative of an imported unit."""
+        """Return a portal client for the legal representative of the imported member ``unit``."""
         return cls(suite, f"dev:{unit}", member=unit)
 
     async def get(self, address: str) -> httpx.Response:
-        """What a link on a page leads to."""
+        """GET a URL that a page links to. Raise an exception unless the response is successful."""
         return (await self._http.get(address, headers=self._headers)).raise_for_status()
 
     async def file(self, address: str) -> bytes:
-        """Its content."""
+        """Download the URL ``address`` and return the response body."""
         return (await self.get(address)).content
 
     async def answer(self, path: str, language: str = "en") -> httpx.Response:
-        """A page, also if it is refused."""
+        """GET the portal page at ``path`` and return the response, whatever its status."""
         return await self._http.get(f"/{language}{path}", headers=self._headers)
 
     async def html(self, path: str, language: str = "en") -> str:
-        """The main part of a page."""
+        """Return the HTML of the page's ``<main>`` element, asserting status 200."""
         page = await self.answer(path, language)
         assert page.status_code == 200, page.text
         return main_of(page)
 
     async def text(self, path: str, language: str = "en") -> str:
-        """What people read there."""
+        """Return the text of the page's ``<main>`` element, without HTML tags."""
         return Markup(await self.html(path, language)).striptags()
 
     async def send(self, path: str, act: str, **fields: Any) -> httpx.Response:
-        """Send the form of ``act`` on an English page."""
+        """Submit the form for the action ``act`` on the English page at ``path``."""
         form = {"act": act, **fields}
         return await self._http.post(f"/en{path}", data=form, headers=self._headers)
 
     async def upload(
         self, path: str, act: str, file: bytes, at: str = "file", **fields: Any
     ) -> httpx.Response:
-        """Send the form of ``act`` with a file. ``at``: the name of its field, and its own."""
+        """Submit the form for the action ``act`` with a file. ``at`` is used as both the field name and the file
+        name.
+        """
         form, files = {"act": act, **fields}, {at: (at, file)}
         return await self._http.post(f"/en{path}", data=form, files=files, headers=self._headers)
 
     async def done(self, path: str, act: str, **fields: Any) -> str:
-        """Send the form, and read what the next page says about it."""
+        """Submit the form for the action ``act``, follow the redirect and return the confirmation message."""
         sent = await self.send(path, act, **fields)
         assert sent.status_code == 303, sent.text
         cookies = f"{self._headers['Cookie']}; {DONE}={sent.cookies[DONE]}"
@@ -74,10 +76,10 @@ class Reader:
 
 
 def main_of(page: httpx.Response) -> str:
-    """The HTML of a page without its menus."""
+    """Return the HTML inside the page's ``<main>`` element, which excludes the menus."""
     return page.text.partition('<main id="content">')[2].partition("</main>")[0]
 
 
 def page_of(resource: Mapping[str, Any]) -> str:
-    """The path of the page of a resource, without the language."""
+    """Return the portal page path of an API resource, without the language prefix."""
     return path_of(resource).removeprefix("/v1")

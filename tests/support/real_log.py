@@ -1,4 +1,4 @@
-"""The log as a process writes it, for the tests that read it."""
+"""Enable the application's real log output for tests that inspect it."""
 
 import logging
 from collections.abc import Iterator
@@ -11,7 +11,7 @@ from shared import logs
 
 @contextmanager
 def log_to_stderr() -> Iterator[None]:
-    """Write the log to standard error until the block ends. Later tests find the log as it was."""
+    """Write log output to standard error in the block, then restore the previous logging configuration."""
     root = logging.getLogger()
     handlers, level, configuration = root.handlers[:], root.level, structlog.get_config()
     logs.configure(json=False)

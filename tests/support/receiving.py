@@ -1,4 +1,4 @@
-"""An HTTP server that receives webhooks in tests. Each path stands for the system of another member."""
+"""A mock HTTP server that receives webhooks in tests. Each URL path represents a different member's system."""
 
 import asyncio
 import base64
@@ -17,7 +17,7 @@ from httptools import HttpRequestParser
 
 @dataclass(frozen=True, slots=True)
 class Received:
-    """A received request. ``at`` is the time in seconds, by the event loop's clock."""
+    """A received webhook request. ``at`` is its arrival time in seconds, by the event loop's clock."""
 
     path: str
     headers: Mapping[str, str]
@@ -26,11 +26,11 @@ class Received:
 
     @property
     def webhook_id(self) -> str:
-        """The id of the webhook, which is the same in all attempts."""
+        """The ``webhook-id`` header, which is the same in all delivery attempts."""
         return self.headers["webhook-id"]
 
     def is_signed_with(self, key: bytes) -> bool:
-        """True if one of the signatures was made with ``key``."""
+        """Check whether one of the webhook's signatures was made with ``key``."""
         signed = f"{self.webhook_id}.{self.headers['webhook-timestamp']}.".encode() + self.body
         expected = base64.b64encode(hmac.digest(key, signed, hashlib.sha256)).decode()
         return f"v1,{expected}" in self.headers["webhook-signature"].split(" ")
@@ -38,9 +38,10 @@ class Received:
 
 @dataclass(frozen=True, slots=True)
 class Reply:
-    """A system's response. ``after`` is its delay in seconds, None means no response.
+    """The response that the mock receiver sends to a webhook.
 
-    ``cut`` closes the connection without a response. ``retry_after`` is the header ``Retry-After``.
+    ``after`` is the delay in seconds; None means that it never responds. ``cut`` aborts the connection instead of
+    responding. ``retry_after`` sets the ``Retry-After`` header.
     """
 
     status: int = 204
@@ -51,14 +52,14 @@ class Reply:
 
 
 def confirming(request: Received) -> Reply:
-    """Respond as a working system: return the challenge of a verification request, and accept all other webhooks."""
+    """Respond like a working receiver: echo the challenge of a verification request, and accept all other webhooks."""
     challenge = json.loads(request.body)["data"].get("challenge")
     return Reply() if challenge is None else Reply(200, challenge.encode())
 
 
 @dataclass(slots=True)
 class Receiver:
-    """The received requests, and for each system the current and the highest number of concurrent requests."""
+    """The state of the mock webhook server: the requests received, and the current and peak concurrency per path."""
 
     behave: Callable[[Received], Reply]
     address: str = ""
@@ -67,11 +68,11 @@ class Receiver:
     most_open: Counter[str] = field(default_factory=Counter)
 
     def url(self, path: str) -> str:
-        """The URL of the system at ``path``."""
+        """Return the webhook URL for ``path`` on this server."""
         return f"http://{self.address}/{path}"
 
     def by_path(self) -> dict[str, list[Received]]:
-        """The received requests of each system."""
+        """Return the received requests, grouped by URL path."""
         systems: dict[str, list[Received]] = defaultdict(list)
         for request in self.received:
             systems[request.path].append(request)
@@ -83,7 +84,7 @@ async def receiving(
     behave: Callable[[Received], Reply] = lambda _request: Reply(),
     tls: ssl.SSLContext | None = None,
 ) -> AsyncIterator[Receiver]:
-    """Run the server until the block ends. ``behave`` returns the response to a request."""
+    """Run a mock webhook server for the duration of the block. ``behave`` returns the response to each request."""
     receiver = Receiver(behave)
     loop = asyncio.get_running_loop()
     open_connections: set[asyncio.Transport] = set()

@@ -1,4 +1,4 @@
-"""Generates changes of the register for tests, with consecutive versions and a valid hash chain."""
+"""Generate member register changes for tests, with consecutive versions and a valid hash chain."""
 
 from collections.abc import Sequence
 from datetime import date, datetime, timedelta
@@ -28,7 +28,10 @@ SECTORS = tuple(sector.key for sector in REFERENCE_RULEBOOK.sectors)
 
 
 class MadeUpRegister:
-    """A register in memory. Each change gets the next version. ``now`` is the time at which the next one is recorded."""
+    """An in-memory member register that generates change events with consecutive versions.
+
+    ``now`` is the time at which the next change is recorded.
+    """
 
     def __init__(self, now: datetime) -> None:
         self.now = now
@@ -38,26 +41,26 @@ class MadeUpRegister:
 
     @property
     def version(self) -> int:
-        """The version after the last change."""
+        """The register version after the latest change."""
         return len(self.changes)
 
     @property
     def head(self) -> str:
-        """The hash chain's head after the last change."""
+        """The head of the hash chain after the latest change."""
         return self.changes[-1].register_head if self.changes else EMPTY_HEAD
 
     def accede(self, member_id: str | None = None, *sectors: str) -> str:
-        """A new or former unit becomes a member. Returns its id."""
+        """Admit a new member, or readmit the former member ``member_id``, and return the member id."""
         unit = member_id or new_id("mem")
         self._period[unit] = new_id("per")
         return self._open(unit, AccessionBasis.APPLICATION, sectors)
 
     def reinstate(self, member_id: str, *sectors: str) -> str:
-        """Reopen the last period of a unit, as if its membership had never ended."""
+        """Reopen a former member's last membership period, as if it had never ended."""
         return self._open(member_id, AccessionBasis.REINSTATED, sectors)
 
     def correct(self, member_id: str, opened_on: date) -> None:
-        """Put right the day on which the last period of a unit began, which came from a list."""
+        """Correct the start date of a member's last membership period, which came from a member import."""
         self._open(member_id, AccessionBasis.IMPORT, (), opened_on)
 
     def end(
@@ -69,7 +72,7 @@ class MadeUpRegister:
         into: str | None = None,
         case: str | None = None,
     ) -> None:
-        """End a unit's membership today, or with effect from the earlier day ``since``. ``into``: its successor."""
+        """Terminate a membership today, or retroactively from ``since``. ``into`` is the successor's member id."""
         self._enter(
             MemberEnded,
             member_id,
@@ -81,7 +84,7 @@ class MadeUpRegister:
         )
 
     def change_particulars(self, member_id: str, *sectors: str, name: str = "新名") -> None:
-        """Change a unit's name and sectors."""
+        """Change a member's name and sectors."""
         self._enter(
             MemberParticularsChanged,
             member_id,
@@ -97,7 +100,7 @@ class MadeUpRegister:
         until: datetime | None = None,
         kind: MandateKind = MandateKind.ENTRUSTED,
     ) -> str:
-        """Let a subject act for a unit, in all scopes if none are given. Returns the mandate's id."""
+        """Authorize ``subject`` to represent a member, in all scopes if none are given, and return the mandate's id."""
         mandate_id = new_id("rep")
         self._enter(
             RepresentativeAppointed,
@@ -114,7 +117,7 @@ class MadeUpRegister:
         return mandate_id
 
     def remove(self, member_id: str, mandate_id: str) -> None:
-        """End a mandate."""
+        """Revoke a representative's authorization (mandate)."""
         self._enter(
             RepresentativeRemoved,
             member_id,
@@ -124,7 +127,7 @@ class MadeUpRegister:
         )
 
     def announced(self, changes: Sequence[RegisterChange]) -> list[Envelope]:
-        """Put ``changes`` in event envelopes, numbered in sequence for each member."""
+        """Wrap ``changes`` in event envelopes, with consecutive sequence numbers per member."""
         envelopes = []
         for change in changes:
             sequence = self._sequence[change.member_id] = (
@@ -164,7 +167,7 @@ class MadeUpRegister:
 
 
 def tampered(change: RegisterChange) -> RegisterChange:
-    """A copy of ``change`` that does not match its hash."""
+    """Return a copy of ``change`` that does not match its hash."""
     return change.model_copy(update={"salt": "f" * 32})
 
 

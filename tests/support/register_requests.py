@@ -1,4 +1,4 @@
-"""A successful request for each operation on claim codes, the register, bulletins and imports."""
+"""Factories of valid requests for the operations on claim codes, the member register, bulletins and member imports."""
 
 from deploy.demo.caller import path_of
 from deploy.demo.member_list import invented_member_list
@@ -42,7 +42,8 @@ async def release_claim_codes(world: World) -> Request:
 
 async def claim_membership(world: World) -> Request:
     json = {"code": await world.claim_code(), "name": "张磊"}
-    return post("/v1/claims", Who.LEGAL, json)  # a stranger would be none for later tests
+    # Not STRANGER, who must have no mandate in later tests.
+    return post("/v1/claims", Who.LEGAL, json)
 
 
 async def read_register(_: World) -> Request:

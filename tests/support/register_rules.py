@@ -1,4 +1,4 @@
-"""The rules of the register written a second time, day by day, to compare with what the service says."""
+"""An independent, day-by-day model of the member register's rules, to compare with the service's responses."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field
@@ -8,7 +8,7 @@ from itertools import pairwise
 
 @dataclass(slots=True)
 class DatedValue:
-    """A value that somebody set on the day ``entered``, valid from the day ``since`` on."""
+    """A value that was recorded on the date ``entered`` and takes effect on the date ``since``."""
 
     since: date
     entered: date
@@ -17,7 +17,11 @@ class DatedValue:
 
 @dataclass(slots=True)
 class UnitRules:
-    """One unit: its memberships as first day and day of leaving, and what was said about it, in the order of entry."""
+    """The expected register history of one organization.
+
+    ``memberships`` holds ``(joining date, leaving date)`` pairs. ``names`` and ``chairs`` are in the order they were
+    recorded.
+    """
 
     memberships: list[tuple[date, date | None]] = field(default_factory=list)
     names: list[DatedValue] = field(default_factory=list)
@@ -27,37 +31,37 @@ class UnitRules:
 
     @property
     def is_member(self) -> bool:
-        """True while the last membership is running."""
+        """Whether the organization's latest membership is still active."""
         return bool(self.memberships) and self.memberships[-1][1] is None
 
     def join(self, day: date, name: str, chair: str) -> None:
-        """Begin a membership."""
+        """Start a membership on ``day``."""
         self.memberships.append((day, None))
         self.names.append(DatedValue(day, day, name))
         self.chairs.append(DatedValue(day, day, chair))
 
     def leave(self, day: date) -> None:
-        """End the membership, and what was planned for later days."""
+        """End the membership on ``day``, and discard the changes scheduled for later dates."""
         self.memberships[-1] = self.memberships[-1][0], day
         self.leaves_on = self.merges_into = None
         for values in (self.names, self.chairs):
             values[:] = [one for one in values if one.since <= day]
 
     def was_member_on(self, day: date) -> bool:
-        """True if the unit was a member at the end of ``day``."""
+        """Check whether the organization was a member at the end of ``day``."""
         return any(first <= day and (end is None or day < end) for first, end in self.memberships)
 
 
 def on(day: date, values: list[DatedValue]) -> str:
-    """What is valid on ``day``: what was said for the latest day, and of that the last word."""
+    """Return the value in effect on ``day``. Among values with the same effective date, the last one recorded wins."""
     order = [(one.since, place, one.value) for place, one in enumerate(values) if one.since <= day]
     return max(order)[2]
 
 
 def renamings(unit: UnitRules) -> Iterator[tuple[date, str, str]]:
-    """The changes of the name that became valid: the day, the former and the new name.
+    """Yield ``(date, old name, new name)`` for each name change that took effect.
 
-    A plan that was replaced before its day never did.
+    A scheduled change that was replaced before its effective date is skipped.
     """
     valid = [
         one

@@ -1,4 +1,4 @@
-"""The code of other releases: the released ones, and a later one that is made up."""
+"""Source trees of other releases for upgrade tests: the published releases and a simulated future one."""
 
 import shutil
 import subprocess
@@ -25,7 +25,9 @@ def upgrade():
 
 
 def release_of(revision: str, folder: Path) -> Path:
-    """The code, the docs and the tests of an earlier release."""
+    """Extract the code, docs and tests of the git commit ``revision`` into ``folder``. Skip the test if it is
+    missing.
+    """
     folder.mkdir()
     archive = subprocess.run(
         ["git", "archive", revision, *SOURCE_PACKAGES, "docs", "tests", "pyproject.toml"],
@@ -40,7 +42,9 @@ def release_of(revision: str, folder: Path) -> Path:
 
 
 def next_release(services: Sequence[Service], folder: Path) -> Path:
-    """This code with one more revision for each service, which adds a column to every table."""
+    """Simulate the next release in ``folder``: the current code plus a migration per service that adds a column to
+    every table.
+    """
     for package in SOURCE_PACKAGES:
         shutil.copytree(ROOT / package, folder / package)
     for service in services:

@@ -1,4 +1,4 @@
-"""Successful requests for the operations of reply slips."""
+"""Factories of valid requests for the operations on reply slips, the forms with which members answer a circular."""
 
 from typing import Any
 
@@ -13,7 +13,7 @@ FILE: dict[str, Any] = {
 
 
 async def _slip(world: World) -> str:
-    """The id of a new notice with a reply slip, to the unit ``own``."""
+    """Issue a circular with a reply form to the member ``world.own``, and return the id of its notice."""
     audience = {"kind": "members", "members": [world.own]}
     slip = "是否参加：参加/不参加\n盖章件：文件"
     circular = await world.circular("issue", audience=audience, reply_slip=slip)

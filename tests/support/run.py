@@ -1,4 +1,4 @@
-"""How the tests run: their tiers and order, the number of workers, what may be skipped, and the final report."""
+"""The project's pytest plugin: slow markers, test order, number of workers, allowed skips and the final report."""
 
 import gc
 import os
@@ -13,30 +13,30 @@ from tests.support.broker import NOT_INSTALLED, is_installed
 from tests.support.data import NO_REAL_CONVENTION
 
 WORKER_BYTES = 2 * 1024**3
-"""A worker has its own PostgreSQL and RabbitMQ, and at times a browser or all containers."""
+"""Memory budget per test worker. Each has its own PostgreSQL and RabbitMQ, and at times a browser or all containers."""
 
 MAY_BE_SKIPPED = (
     NO_REAL_CONVENTION,
     "this OpenSSL does not support TLS 1.0",
     "this clone has no released commit",
 )
-"""The reasons for which CI may skip a test. Elsewhere, a test is also skipped if a program is missing."""
+"""The skip reasons that are allowed in CI. Outside CI, a test is also skipped if a program is missing."""
 
 SCENARIOS = Path(__file__).parents[1] / "e2e"
 MAIN_JOB = SCENARIOS / "test_demo.py"
 
 LONG_RUN = 10
-"""A run of more seconds than this ends with its slowest files."""
+"""The total test duration, in seconds, above which the report lists the slowest files."""
 
 
 def workers_for(cores: int, memory: int) -> int:
-    """One worker for each core, as far as memory allows."""
+    """Return the number of test workers: one per core, limited by ``memory`` in bytes."""
     return max(1, min(cores, memory // WORKER_BYTES))
 
 
 @pytest.hookimpl(optionalhook=True, tryfirst=True)
 def pytest_xdist_auto_num_workers() -> int:
-    """The workers for ``-n auto``, within the limits of a container."""
+    """Return the number of workers for ``-n auto``, respecting the container's CPU and memory limits."""
     cores = len(os.sched_getaffinity(0))
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
     with suppress(OSError, ValueError):  # there is no such file, or it says "max"
@@ -49,7 +49,7 @@ def pytest_xdist_auto_num_workers() -> int:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_collection() -> Generator[None, object, object]:
-    """Keep the garbage collector away from modules and collected tests, which live to the end."""
+    """Disable garbage collection while tests are collected, then freeze the objects, which live until the run ends."""
     gc.disable()
     try:
         return (yield)
@@ -60,7 +60,9 @@ def pytest_collection() -> Generator[None, object, object]:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Mark the scenarios as slow. Start with the files that have the longest timeouts, so that no worker ends alone."""
+    """Mark end-to-end tests as slow, and run the files with the longest timeouts first so that workers finish
+    together.
+    """
     timeouts: dict[Path, float] = defaultdict(float)
     for item in items:
         if item.path.is_relative_to(SCENARIOS) and item.path != MAIN_JOB:
@@ -81,7 +83,7 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport() -> Generator[None, pytest.TestReport, pytest.TestReport]:
-    """Let a test fail in CI if it is skipped for a reason that is not on the list."""
+    """In CI, turn a skipped test into a failure unless its reason is in ``MAY_BE_SKIPPED``."""
     report = yield
     if "CI" in os.environ and report.skipped and isinstance(report.longrepr, tuple):  # noqa: TID251
         reason = report.longrepr[2].removeprefix("Skipped: ")
@@ -91,14 +93,14 @@ def pytest_runtest_makereport() -> Generator[None, pytest.TestReport, pytest.Tes
 
 
 def pytest_report_teststatus(report: pytest.TestReport) -> tuple[str, str, str] | None:
-    """Name a failed test at once. Its traceback follows at the end of the run."""
+    """Print the id of a failed test immediately. Its traceback follows at the end of the run."""
     if report.failed and report.when == "call":
         return "failed", f"\nFAILED {report.nodeid}\n", "FAILED"
     return None
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
-    """Print one line for each reason to skip tests, and the ten slowest files."""
+    """Print the number of skipped tests per reason and, after a long run, the ten slowest files."""
     skipped = terminalreporter.stats.get("skipped", [])
     reasons = Counter(report.longrepr[2].removeprefix("Skipped: ") for report in skipped)
     for reason, count in reasons.items():

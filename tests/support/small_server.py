@@ -1,4 +1,4 @@
-"""A real ``gongyue serve`` in production mode, with a PostgreSQL of its own."""
+"""Run a real ``gongyue serve`` process in production mode, with its own PostgreSQL."""
 
 import asyncio
 import os
@@ -18,7 +18,7 @@ from shared.settings import OWN_ISSUER
 from tests.support.ports import free_port
 
 PUBLIC_URL = "https://gongyue.association.cn"
-"""Only a name: nothing connects to it."""
+"""The server's configured public URL. Nothing connects to this host."""
 
 OFFICER = "li@association.example"
 START_SECONDS = 180
@@ -26,7 +26,7 @@ COMMAND = (sys.executable, "-m", "deploy.cli")
 
 
 class SmallServer:
-    """The process and its settings. ``folder``: for its key and its log."""
+    """A ``gongyue serve`` subprocess and its settings. ``folder`` holds its signing key and log file."""
 
     def __init__(self, postgres: EmbeddedPostgres, folder: Path, smtp_url: str) -> None:
         self.postgres, self.log = postgres, folder / "serve.log"
@@ -50,7 +50,7 @@ class SmallServer:
             self.settings[f"{name.upper()}_POOL_SIZE"] = "5"
 
     def run(self, *arguments: str, **settings: str) -> subprocess.CompletedProcess[str]:
-        """Run a command of ``gongyue`` with the same settings, and these."""
+        """Run a ``gongyue`` command with the server's environment variables, overridden by ``settings``."""
         return subprocess.run(
             [*COMMAND, *arguments],
             env=self._environment(settings),
@@ -61,7 +61,7 @@ class SmallServer:
         )
 
     def start(self, **settings: str) -> None:
-        """Start the process, and do not wait for it."""
+        """Start the server process without waiting until it is ready."""
         options = ["--port", str(self.port), "--key-file", str(self.key_file)]
         with self.log.open("ab") as log:
             self.process = subprocess.Popen(
@@ -72,7 +72,7 @@ class SmallServer:
             )
 
     async def ready(self) -> None:
-        """Wait until it says that it is ready."""
+        """Wait until ``/readyz`` succeeds. If the process exits first, fail with the end of its log."""
         async with asyncio.timeout(START_SECONDS), self.client() as http:
             while self.process and self.process.poll() is None:
                 with suppress(httpx.TransportError):
@@ -82,13 +82,15 @@ class SmallServer:
         raise AssertionError(self.log.read_text()[-3000:])
 
     def kill(self) -> None:
-        """End the process with SIGKILL."""
+        """Kill the server process with SIGKILL."""
         if self.process:
             self.process.kill()
             self.process.wait()
 
     def client(self, visitor: str = "") -> httpx.AsyncClient:
-        """A client on this machine, or the proxy in front for a ``visitor`` with this IP address."""
+        """Return an HTTP client for the server. With ``visitor``, it acts as a reverse proxy for that client IP
+        address.
+        """
         headers = {"X-Forwarded-For": visitor} if visitor else {}
         return httpx.AsyncClient(
             base_url=self.url,
@@ -100,14 +102,14 @@ class SmallServer:
 
     def _environment(self, settings: dict[str, str]) -> dict[str, str]:
         own = ("GONGYUE_", *(f"{name.upper()}_" for name in SERVICES))
-        present = os.environ.items()  # noqa: TID251 - for another process
+        present = os.environ.items()  # noqa: TID251 - passed to a child process
         inherited = {name: value for name, value in present if not name.startswith(own)}
         return inherited | self.settings | settings
 
 
 @contextmanager
 def small_server(folder: Path, smtp_url: str, *, durable: bool = False) -> Iterator[SmallServer]:
-    """A server whose databases are migrated, and which is not started yet."""
+    """Yield a ``SmallServer`` that has migrated databases but is not started yet."""
     with EmbeddedPostgres(durable=durable) as postgres:
         server = SmallServer(postgres, folder, smtp_url)
         administrator = postgres.url().replace("+asyncpg", "")

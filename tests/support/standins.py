@@ -1,4 +1,4 @@
-"""Replaces a service in tests: publishes its events and receives the events for it."""
+"""A fake service for tests, which publishes a real service's events and consumes the events it subscribes to."""
 
 import asyncio
 from collections import Counter
@@ -15,7 +15,7 @@ SOME_DAY = datetime(2026, 3, 10, 4, 0, tzinfo=UTC)
 
 
 class StandIn(Consumer):
-    """Acts as the service ``name``. Its events are numbered in sequence for each aggregate."""
+    """A fake of the service ``name`` on the message bus. Its events get consecutive sequence numbers per aggregate."""
 
     def __init__(self, bus: Bus, name: str) -> None:
         self.name = name
@@ -24,7 +24,7 @@ class StandIn(Consumer):
         self._announced: Counter[str] = Counter()
 
     async def announce(self, *events: Event) -> list[Envelope]:
-        """Publish ``events`` in order. Each must reach a consumer. Returns their envelopes."""
+        """Publish ``events`` in order and return their envelopes. Fail unless each one reaches a consumer."""
         envelopes = [self._envelope(event) for event in events]
         await self.publish(envelopes)
         return envelopes
@@ -36,7 +36,7 @@ class StandIn(Consumer):
 
     @asynccontextmanager
     async def listening(self) -> AsyncIterator[None]:
-        """Collect the events for this service in ``heard`` until the block ends."""
+        """Collect the events that this service subscribes to in ``heard`` for the duration of the block."""
         listening = asyncio.create_task(self._bus.consume(self.name, bindings_of(self.name), self))
         await asyncio.sleep(0)
         yield
@@ -44,7 +44,7 @@ class StandIn(Consumer):
         await asyncio.wait([listening])
 
     async def ingest(self, bodies: Sequence[bytes]) -> None:
-        """Receive a batch from the bus."""
+        """Append a batch of messages from the bus to ``heard``."""
         self.heard += [Envelope.model_validate_json(body) for body in bodies]
 
     def _envelope(self, event: Event) -> Envelope:

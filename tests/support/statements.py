@@ -1,4 +1,4 @@
-"""Helpers for tests that look at SQL statements."""
+"""Helpers for tests that inspect SQL statements."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -14,7 +14,7 @@ _recording: ContextVar[list[str]] = ContextVar("recording")
 
 @contextmanager
 def recorded_statements(database: Database) -> Iterator[list[str]]:
-    """Collect the SQL that the block runs, without that of background workers. BEGIN and COMMIT are not included."""
+    """Record the SQL statements that the block executes, excluding BEGIN, COMMIT and those of background workers."""
     statements: list[str] = []
 
     def record(_connection, _cursor, statement, *_):
@@ -31,7 +31,10 @@ def recorded_statements(database: Database) -> Iterator[list[str]]:
 
 
 def sql_of(statement) -> str:
-    """The SQL of a statement as asyncpg gets it. Raises CompileError if an UPDATE filters by a parameter named like a column."""
+    """Compile a statement to the SQL that asyncpg receives.
+
+    Raise ``CompileError`` if an UPDATE filters by a parameter that has the name of a column.
+    """
     parameters = list(statement.compile(dialect=dialect()).params)
     compiled = statement.compile(dialect=dialect(), column_keys=parameters)
     return compiled.construct_expanded_state(compiled.params).statement

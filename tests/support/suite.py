@@ -26,12 +26,12 @@ issuer = DevelopmentIssuer(None, issuer=ISSUER, environment="development")
 
 
 def token(sub: str, *roles: Role) -> str:
-    """An access token from the tests' issuer."""
+    """Return an access token for ``sub`` with these roles, signed by the test issuer."""
     return issuer.token(sub=sub, roles=roles)
 
 
 class RunningApp:
-    """A running service. ``public`` is a caller without a token."""
+    """A service's app running in the test process, with an HTTP client. ``public`` is an anonymous API client."""
 
     def __init__(self, app: FastAPI, http: httpx.AsyncClient) -> None:
         self.app = app
@@ -40,12 +40,11 @@ class RunningApp:
 
     @property
     def database(self) -> Database:
-        """The service's database."""
         database: Database = self.app.state.database
         return database
 
     def as_(self, sub: str, *roles: Role, member: str | None = None) -> Caller:
-        """A caller with a token for ``sub``."""
+        """Return an API client signed in as ``sub`` with these roles, optionally acting for ``member``."""
         return Caller(self.http, token(sub, *roles), member)
 
 
@@ -53,7 +52,7 @@ class RunningApp:
 async def running(
     service: Service, bus: Bus, *, parts: Collection[Part] = ALL_PARTS
 ) -> AsyncIterator[RunningApp]:
-    """Run the app of ``service`` with these ``parts`` until the block ends."""
+    """Run the app of ``service`` for the duration of the block. ``parts`` selects the components to start."""
     app = create_app(service, bus, parts=parts, tokens=issuer.verifier())
     async with AsyncExitStack() as stack:
         await stack.enter_async_context(app.router.lifespan_context(app))
@@ -69,5 +68,5 @@ async def running(
 
 
 def code_of(answer: httpx.Response) -> tuple[int, str]:
-    """The HTTP status and the error code of a response."""
+    """Return the response's HTTP status and its error code, which is empty if there is none."""
     return answer.status_code, answer.json().get("code", "")

@@ -1,4 +1,4 @@
-"""A request for each operation on the convention's text, the rulebook, the founding and interpretations."""
+"""Request factories for the operations on the convention's text, its rulebook, its founding and interpretations."""
 
 from itertools import count
 
@@ -128,4 +128,7 @@ ONCE = {
     ("amendments", "sign_convention"),
     ("amendments", "publish_convention"),
 }
-"""A convention is founded only once. The test data include the founding, so these requests are refused."""
+"""Operations that succeed only once, when the convention is founded.
+
+The test data already includes the founding, so these requests are rejected.
+"""

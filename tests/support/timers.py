@@ -1,4 +1,4 @@
-"""Runs the timers of a service when a test wants it."""
+"""Run a service's timers on demand in tests."""
 
 from shared.db.database import Database
 from shared.service import Service
@@ -8,10 +8,10 @@ from shared.timers import seconds_until_due
 async def run_timer(
     service: Service, database: Database, name: str, *, in_a_race: bool = False
 ) -> int:
-    """Run one timer until nothing is due. Returns how many items it processed.
+    """Run the named timer until nothing is due, and return the number of items it processed.
 
-    It also checks that the timer said that something is due. Otherwise a running service would sleep on. ``in_a_race``: the
-    clock can be advanced between the two.
+    Also assert that the timer's ``next_due`` reported the work as due, because otherwise a running service would not
+    wake up for it. ``in_a_race`` skips this check, for tests that advance the clock concurrently.
     """
     (timer,) = (t for t in service.all_timers() if t.name == name)
     total = 0

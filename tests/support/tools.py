@@ -1,4 +1,4 @@
-"""Finds nginx, wrk, PgBouncer and promtool, which tests and benchmarks use. Downloads their packages if they are not installed."""
+"""Locate external programs that tests and benchmarks use, such as nginx and PgBouncer, downloading them if needed."""
 
 import os
 import shutil
@@ -19,7 +19,7 @@ PACKAGES = {
 
 
 class ToolMissing(Exception):
-    """The program is not installed and its package cannot be downloaded."""
+    """Raised when a program is not installed and its package cannot be downloaded."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,7 +31,10 @@ class Tool:
 
 
 def find_tool(name: str) -> Tool:
-    """Find one of ``PACKAGES``. If it is not installed, unpack its package below ``.cache``. Raises ToolMissing."""
+    """Locate a program listed in ``PACKAGES``. If it is not installed, download and unpack its packages in ``.cache``.
+
+    Raise ``ToolMissing`` if that fails.
+    """
     search = os.environ["PATH"]  # noqa: TID251 - the machine's PATH
     found = shutil.which(name, path=f"{search}:/usr/sbin:/usr/local/sbin")
     if found is not None:

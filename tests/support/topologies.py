@@ -49,7 +49,9 @@ ISSUER = "https://issuer.test"
 
 @dataclass(frozen=True, slots=True)
 class Suite:
-    """A running suite. ``advance(days)`` advances the test clock."""
+    """All services running for a test, with an HTTP client and the token issuer. ``advance(days)`` advances the test
+    clock.
+    """
 
     http: httpx.AsyncClient
     issuer: DevelopmentIssuer
@@ -68,12 +70,12 @@ class SeparateSuite(Suite):
         await self.processes[service].restart()
 
     async def stop(self, service: str) -> int:
-        """Stop a service with SIGTERM. Returns its exit status."""
+        """Stop a service with SIGTERM and return its exit status."""
         return await self.processes[service].stop()
 
 
 class ByPath(httpx.AsyncBaseTransport):
-    """Sends each request to the service that serves its path, as a gateway does."""
+    """An httpx transport that routes each request to the service for its path, like the gateway."""
 
     def __init__(self, ports: Mapping[str, int]) -> None:
         self._ports = ports
@@ -90,7 +92,7 @@ class ByPath(httpx.AsyncBaseTransport):
 
 @asynccontextmanager
 async def embedded(postgres: TestPostgres) -> AsyncIterator[Suite]:
-    """Run all services in one process until the block ends."""
+    """Run all services in the test process for the duration of the block."""
     await asyncio.to_thread(clone_databases, postgres)
     suite = await asyncio.to_thread(prepare, postgres.server, port=0, keys=None)
     suite = replace(suite, document_of=document_of)
@@ -111,10 +113,10 @@ async def separate(
     only: Sequence[str] = SERVICES,
     restored: Mapping[str, str] | None = None,
 ) -> AsyncIterator[SeparateSuite]:
-    """Run each service in a separate process, connected by RabbitMQ, until the block ends.
+    """Run each service in a separate process, connected by RabbitMQ, for the duration of the block.
 
-    ``only``: the names of the services that a test needs. Each takes seconds to start. ``restored``: go on with the existing
-    databases, with these further settings.
+    ``only`` limits the services to those that a test needs, because each takes seconds to start. If ``restored`` is
+    given, the existing databases are reused and its items are added to the services' environment variables.
     """
     issuer = DevelopmentIssuer(None, issuer=ISSUER, environment="development")
     async with AsyncExitStack() as stack:
@@ -150,9 +152,10 @@ async def separate(
 
 
 class ServiceProcess:
-    """A process ``python -m services.<name>`` with these ``arguments``. It keeps its port when it is restarted.
+    """A ``python -m services.<name>`` subprocess with these ``arguments``. Its port stays the same across restarts.
 
-    ``folder``: the one with the code. ``log``: the file that gets its log. ``probe``: the path that answers 200 when it runs.
+    ``folder`` is the directory with the code to run, ``log`` is the log file, and ``probe`` is the URL path that
+    returns 200 once the service is ready.
     """
 
     def __init__(
@@ -196,7 +199,7 @@ class ServiceProcess:
 
     @property
     def workers(self) -> list[int]:
-        """The ids of the processes that ``--workers`` starts."""
+        """The PIDs of the worker processes that ``--workers`` starts."""
         assert self._process is not None
         pid = self._process.pid
         children = Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
@@ -204,7 +207,7 @@ class ServiceProcess:
 
     @property
     def peak_memory(self) -> int:
-        """The highest memory use so far, in bytes."""
+        """The peak resident memory of the process, in bytes."""
         assert self._process is not None
         status = Path(f"/proc/{self._process.pid}/status").read_text()
         return int(status.partition("VmHWM:")[2].split()[0]) * 1024
@@ -221,7 +224,7 @@ class ServiceProcess:
         await self.start()
 
     async def stop(self) -> int:
-        """Stop the process with SIGTERM. Returns its exit status."""
+        """Stop the process with SIGTERM and return its exit status."""
         await self._end(signal.SIGTERM)
         return self._process.returncode or 0 if self._process else 0
 
@@ -231,7 +234,7 @@ class ServiceProcess:
         await eventually(self._is_ready, within=180)
 
     async def launch(self) -> None:
-        """Only start the process."""
+        """Start the process without waiting until it is ready."""
         with self._log.open("ab") as log:
             self._process = await asyncio.create_subprocess_exec(
                 sys.executable,
@@ -261,7 +264,7 @@ class ServiceProcess:
 
 @asynccontextmanager
 async def served_keys(issuer: DevelopmentIssuer) -> AsyncIterator[str]:
-    """Serve the public key of ``issuer`` until the block ends. Yields the URL of the JWKS."""
+    """Serve the public key of ``issuer`` for the duration of the block, and yield the JWKS URL."""
     port = free_port()
     keys = server(issuer.app(), port=port)
     task = asyncio.create_task(keys.serve())
@@ -278,7 +281,7 @@ async def _started(running: object) -> bool:
 
 
 def declared_on(postgres: TestPostgres, rabbit: RabbitNode, jwks_url: str) -> list[Service]:
-    """The services, with the URLs of databases that need not exist."""
+    """Return the definitions of all services, configured for these servers. Their databases need not exist yet."""
     suite = SuiteSettings(
         issuer=ISSUER, jwks_url=jwks_url, broker_url=SecretStr(rabbit.url), test_clock=True
     )
@@ -297,7 +300,7 @@ def declared_on(postgres: TestPostgres, rabbit: RabbitNode, jwks_url: str) -> li
 
 
 def clone_databases(postgres: TestPostgres) -> None:
-    """Replace the databases of the services with empty ones. They are migrated once for all stories."""
+    """Replace the services' databases with empty ones, cloned from templates that are migrated once per test run."""
     postgres.server.drop_databases(SERVICES)
     for service in all_services():
         fill = partial(upgrade, migrations=service.migrations)

@@ -7,7 +7,11 @@ import asyncpg
 
 
 async def traces(urls: Mapping[str, str], *values: str) -> set[str]:
-    """Each ``service.table.column`` that has one of ``values`` in any case, as text, in JSON or as bytes. ``urls``: by service."""
+    """Search the databases for ``values`` and return each ``service.table.column`` that contains one.
+
+    The search is case-insensitive and covers text, JSON and binary columns. ``urls`` maps service names to database
+    URLs.
+    """
     forms = sorted({f.lower() for value in values for f in (value, json.dumps(value)[1:-1])})
     found = set()
     for service, url in urls.items():

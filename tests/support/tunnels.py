@@ -1,4 +1,4 @@
-"""An HTTP proxy on this machine. With it, a test can receive what is sent to a host of somebody else."""
+"""A local HTTP CONNECT proxy, which lets a test intercept requests addressed to third-party hosts."""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -7,9 +7,9 @@ from contextlib import asynccontextmanager, suppress
 
 @asynccontextmanager
 async def proxy(port: int, status: str = "200 OK") -> AsyncIterator[tuple[int, list[str]]]:
-    """Run a proxy that connects every tunnel to ``port``, or none if its ``status`` is no success.
+    """Run a CONNECT proxy that routes every tunnel to the local ``port``, or rejects them all if ``status`` is not 2xx.
 
-    Yields its own port and the hosts that were asked for.
+    Yield the proxy's port and the list of requested hosts.
     """
     asked: list[str] = []
 

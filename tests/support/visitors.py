@@ -1,4 +1,4 @@
-"""People who sign in by e-mail at a small server, and the association that knows them."""
+"""Simulated users who sign in to a ``SmallServer`` by e-mail, and helpers that import members and issue a circular."""
 
 import csv
 import io
@@ -22,11 +22,13 @@ CODE = re.compile(r"(\d{4} \d{4}) 登录验证码")
 
 
 class Refused(Exception):
-    """A page did not open. ``args``: its status and address."""
+    """Raised when a page returns an HTTP error. ``args`` holds the status code and the URL."""
 
 
 class Browser:
-    """A browser with this IP ``address``, and the proxy that passes its requests on through ``wire``."""
+    """A simulated browser with the IP ``address``, behind a reverse proxy that sends its requests through
+    ``transport``.
+    """
 
     def __init__(self, server: SmallServer, wire: httpx.AsyncBaseTransport, address: str) -> None:
         self._url, self._wire = server.url, wire
@@ -35,7 +37,9 @@ class Browser:
         self.at = f"{PUBLIC_URL}/"
 
     async def open(self, link: str, **form: str) -> str:
-        """The page to which a link or a form leads. Raises Refused."""
+        """GET ``link``, or POST ``form`` to it, follow redirects and return the HTML. Raise ``PageError`` on an HTTP
+        error.
+        """
         self.at = urljoin(self.at, link)
         assert self.at.startswith(f"{PUBLIC_URL}/")
         cookies = "; ".join(f"{name}={value}" for name, value in self._cookies.items() if value)
@@ -55,14 +59,14 @@ class Browser:
 
 
 class Codes:
-    """Finds the codes to sign in among all e-mail."""
+    """A collector of the sign-in codes in received e-mails."""
 
     def __init__(self, mails: Mailbox) -> None:
         self._mails, self._read = mails, 0
         self._codes: dict[str, str] = {}
 
     async def of(self, address: str) -> str:
-        """The latest code for ``address``, which can still be on its way."""
+        """Return the latest sign-in code sent to ``address``, waiting for the e-mail if necessary."""
 
         async def arrived() -> str:
             for email in self._mails.received[self._read :]:
@@ -75,17 +79,17 @@ class Codes:
 
 
 def officer(server: SmallServer, http: httpx.AsyncClient, sub: str = OFFICER) -> Caller:
-    """A secretary and registrar who calls the API."""
+    """Return an API client for an officer with the secretary and registrar roles."""
     return Caller(http, server.signer.token(sub=sub, roles=[Role.SECRETARY, Role.REGISTRAR]))
 
 
 def representative(number: int) -> str:
-    """The address of the person who acts for the member in this row, counted from 0."""
+    """Return the e-mail address of the representative of the imported member in row ``number``, counted from 0."""
     return f"chief@unit{number}.example"
 
 
 async def begin_import(server: SmallServer, http: httpx.AsyncClient, many: int) -> str:
-    """Send a list of members with their representatives. Returns the path of the import."""
+    """Start importing ``count`` generated members with their representatives, and return the import's API path."""
     header, *rows = csv.reader(io.StringIO(invented_member_list(many).decode()))
     named = io.StringIO()
     csv.writer(named).writerow([*header, "representative_email"])
@@ -98,7 +102,7 @@ async def begin_import(server: SmallServer, http: httpx.AsyncClient, many: int) 
 
 
 async def finish_import(server: SmallServer, http: httpx.AsyncClient, path: str) -> None:
-    """Wait for the end of an import, and let a second registrar release its representatives."""
+    """Wait for a member import to finish, then have a second registrar approve access for its representatives."""
     second = officer(server, http, "wang@association.example")
 
     async def is_done() -> bool:
@@ -110,7 +114,7 @@ async def finish_import(server: SmallServer, http: httpx.AsyncClient, path: str)
 
 
 async def issue_circular(server: SmallServer, http: httpx.AsyncClient, many: int) -> Any:
-    """Issue a circular to all members, as soon as the service for notices knows ``many``."""
+    """Issue a circular to all members, once the notifications service has received ``count`` representatives."""
     secretary = officer(server, http)
 
     async def knows_all() -> bool:
@@ -128,7 +132,10 @@ async def issue_circular(server: SmallServer, http: httpx.AsyncClient, many: int
 
 
 async def read_circular(browser: Browser, codes: Codes, address: str) -> str:
-    """Sign in, and go from the home page through the inbox to the circular. Returns its page. Raises Refused."""
+    """Sign in, navigate from the home page through the inbox to the circular, and return its HTML.
+
+    Raise ``PageError`` if a page returns an HTTP error.
+    """
     await browser.open("/sign-in?to=/zh/")
     await browser.open("", address=address)
     await browser.open("", address=address, code=await codes.of(address))

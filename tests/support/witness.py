@@ -1,4 +1,4 @@
-"""A small witness (C2SP tlog-witness) that judges the log in tests. It shares no code with the log."""
+"""A minimal C2SP tlog-witness that verifies the public log in tests. It shares no code with the log."""
 
 import asyncio
 import base64
@@ -21,7 +21,7 @@ from tests.support.ports import free_port
 
 
 def is_consistent(old: int, size: int, roots: tuple[bytes, bytes], proof: list[bytes]) -> bool:
-    """Check a consistency proof as RFC 9162 says in section 2.1.4.2."""
+    """Verify a Merkle consistency proof between tree sizes ``old`` and ``size`` (RFC 9162, section 2.1.4.2)."""
     if old == size:
         return not proof and roots[0] == roots[1]
     parts = ([roots[0]] if old & (old - 1) == 0 else []) + proof
@@ -46,7 +46,11 @@ def is_consistent(old: int, size: int, roots: tuple[bytes, bytes], proof: list[b
 
 @dataclass
 class Witness:
-    """It signs checkpoints of the logs with these public keys, by origin. ``seen``: the latest size and root of each."""
+    """A witness that cosigns a transparency log's checkpoints if they are consistent with the previous one.
+
+    ``logs`` maps each log's origin to a monitor that has its public key. ``seen`` holds the latest tree size and root
+    hash of each log.
+    """
 
     logs: dict[str, LogMonitor]
     name: str = "witness.example"
@@ -57,7 +61,7 @@ class Witness:
 
     @property
     def verifier(self) -> str:
-        """Its public key."""
+        """The witness's public key, in the signed-note verifier key format."""
         public = b"\4" + self._key.public_key().public_bytes_raw()
         return f"{self.name}+{self._id(public).hex()}+{base64.b64encode(public).decode()}"
 
@@ -96,7 +100,7 @@ class Witness:
 
 @asynccontextmanager
 async def witnessing(witness: Witness) -> AsyncIterator[Witness]:
-    """Run a witness until the block ends."""
+    """Serve ``witness`` over HTTP for the duration of the block, and set its ``url``."""
     port = free_port()
     running = server(
         Starlette(routes=[Route("/add-checkpoint", witness.answer, methods=["POST"])]), port=port

@@ -1,4 +1,6 @@
-"""Runs all services in one process, with one caller of each kind. Creates test data through the API."""
+"""Test harness that runs all services in one process, with one caller of each kind, and creates test data via the
+API.
+"""
 
 import asyncio
 import random
@@ -54,10 +56,10 @@ A_LOG: Mapping[str, Any] = {"log_keys": SecretStr("00" * 32), "log_seconds": 5}
 
 
 class Who(StrEnum):
-    """The kinds of callers. The value is the ``sub`` of the token.
+    """The kinds of API callers in tests. The value is the ``sub`` claim of the caller's token.
 
-    FULL, MACHINE and REMOVED represent the unit concerned: for everything, for circulars, and no longer. LEGAL represents new
-    units, OTHER another member, and LEFT a former member.
+    FULL, MACHINE and REMOVED are representatives of the member concerned: with all permissions, for circulars only, and
+    with a revoked mandate. LEGAL represents new members, OTHER another member, and LEFT a former member.
     """
 
     PUBLIC = "public"
@@ -84,7 +86,9 @@ ORGAN = {who: Role(who.value) for who in Who if who.value in TOKEN_ROLES}
 
 @dataclass(frozen=True, slots=True)
 class Request:
-    """A request that succeeds if ``by`` sends it. ``own`` is the unit concerned, by default ``World.own``."""
+    """An API request that succeeds if the caller ``by`` sends it. ``own`` is the member concerned, by default
+    ``World.own``.
+    """
 
     method: str
     path: str
@@ -96,7 +100,11 @@ class Request:
 
 
 class World:
-    """The running suite. ``own`` is a member with all kinds of representatives, ``other`` another one, ``left`` a former one."""
+    """All services running in the test process, with API clients and factories for test data.
+
+    ``own`` is the id of a member with every kind of representative, ``other`` of another member, and ``left`` of a
+    former member.
+    """
 
     own = other = left = import_id = ""
 
@@ -118,22 +126,22 @@ class World:
         self._has_bulletin = False
 
     def database(self, service: str) -> Database:
-        """The database of ``service``."""
+        """Return the database of the named service."""
         database: Database = self.apps[service].state.database
         return database
 
     def bearer(self, who: Who) -> str | None:
-        """The token of ``who``."""
+        """Return an access token for ``who``, or None for the anonymous caller."""
         if who is Who.PUBLIC:
             return None
         return self._issuer.token(sub=who.value, roles=[ORGAN[who]] if who in ORGAN else [])
 
     def headers(self, who: Who, own: str = "") -> dict[str, str]:
-        """The headers with which ``who`` signs in. ``own`` replaces the unit ``self.own``."""
+        """Return the authentication headers for ``who``. ``own`` overrides the member ``self.own``."""
         return signed_in(self.bearer(who), self._member(who, own))
 
     def as_(self, who: Who, own: str = "") -> Caller:
-        """A caller of the kind ``who``."""
+        """Return an API client for the kind of caller ``who``. ``own`` overrides the member ``self.own``."""
         return Caller(self.http, self.bearer(who), self._member(who, own))
 
     def _member(self, who: Who, own: str) -> str | None:
@@ -141,7 +149,7 @@ class World:
         return (own or self.own) if who in OWN else units.get(who)
 
     def caller(self, sub: str, *roles: Role, member: str | None = None) -> Caller:
-        """A caller with any subject."""
+        """Return an API client signed in as ``sub`` with these roles, optionally acting for ``member``."""
         return Caller(self.http, self._issuer.token(sub=sub, roles=roles), member)
 
     async def send(
@@ -157,18 +165,18 @@ class World:
         )
 
     async def people(self) -> None:
-        """Found the convention and create the three units."""
+        """Found the convention and create the members ``own`` and ``other`` and the former member ``left``."""
         await found_convention(
             self.as_(Who.SECRETARY), self.as_(Who.LEGAL), Who.LEGAL, invented_identifier(self._draw)
         )
-        await self.member(Who.LEGAL)  # its second one, so it must name the member for which it acts
+        await self.member(Who.LEGAL)  # with two members, LEGAL must say which one it acts for
         self.own, self.other = await self.unit(), await self.member(Who.OTHER)
         self.left = await self.member(Who.LEFT)
         await self.as_(Who.LEFT).post(f"/v1/members/{self.left}/withdrawal", {})
         await self.roster()
 
     def an_application(self, legal: str = Who.LEGAL, **changes: Any) -> dict[str, Any]:
-        """The request body of a new legal entity's application."""
+        """Return the request body of a membership application for a new organization."""
         return {
             "identifier": invented_identifier(self._draw),
             **completed(legal),
@@ -176,7 +184,9 @@ class World:
         }
 
     async def application(self, then: str = "", json: Any = None) -> dict[str, Any]:
-        """Submit an application, then let the registrar do the action ``then``. Returns the application."""
+        """Submit a membership application, have the registrar perform the action ``then`` if given, and return the
+        application.
+        """
         applicant, registrar = self.as_(Who.APPLICANT), self.as_(Who.REGISTRAR)
         made: dict[str, Any] = await applicant.post(
             "/v1/applications", self.an_application(), expect=201
@@ -186,7 +196,7 @@ class World:
         return made
 
     async def member(self, legal: str) -> str:
-        """Make a new member whose legal representative is the subject ``legal``. Returns its id."""
+        """Create a member whose legal representative is the subject ``legal``, and return its id."""
         applicant, registrar = self.as_(Who.APPLICANT), self.as_(Who.REGISTRAR)
         body = self.an_application(legal)
         made = await applicant.post("/v1/applications", body, expect=201)
@@ -195,7 +205,7 @@ class World:
         return unit
 
     async def unit(self) -> str:
-        """Make a new member with the representatives FULL, MACHINE and REMOVED. Returns its id."""
+        """Create a member with the representatives FULL, MACHINE and REMOVED, and return its id."""
         unit = await self.member(Who.FULL)
         await self.mandate(unit, Who.MACHINE, "machine", "circulars")
         removed = await self.mandate(unit, Who.REMOVED, "entrusted", "all")
@@ -203,13 +213,13 @@ class World:
         return unit
 
     async def mandate(self, unit: str, sub: str, kind: str = "entrusted", *scopes: str) -> str:
-        """Let ``unit`` give a mandate to the subject ``sub``. Returns the mandate's path."""
+        """Authorize the subject ``sub`` to represent the member ``unit``, and return the mandate's API path."""
         path = f"/v1/members/{unit}/representatives"
         body = a_mandate(sub, kind=kind, scopes=list(scopes or ("vote",)))
         return f"{path}/{(await self.as_(Who.FULL, unit).post(path, body, expect=201))['id']}"
 
     async def imported(self) -> str:
-        """The id of an imported member without representatives."""
+        """Return the id of an unused imported member that has no representatives, importing more if needed."""
         if not self._imported:
             registrar = self.as_(Who.REGISTRAR)
             file = {"content": invented_member_list(20, self._draw.randrange(2**31))}
@@ -225,20 +235,22 @@ class World:
         return self._imported.pop()
 
     async def claim_code(self) -> str:
-        """A new claim code that can be used."""
+        """Return a new claim code (a member's access code) that a second registrar has already approved."""
         code, batch_id = await self.issued_code()
         second = self.caller("second registrar", Role.REGISTRAR)
         await second.post(f"/v1/claim-codes/{batch_id}/release")
         return code
 
     async def issued_code(self, by: str = Who.REGISTRAR) -> tuple[str, str]:
-        """A claim code that waits for its release, and the id of its batch. ``by``: the subject that issues it."""
+        """Issue a claim code as the registrar ``by``, without approving it. Return the code and the id of its batch."""
         path = f"/v1/members/{await self.imported()}/claim-code"
         issued = await self.caller(by, Role.REGISTRAR).post(path, expect=201)
         return issued["code"], issued["batch_id"]
 
     async def bulletin(self) -> int:
-        """The number of the first bulletin. Advances the clock by a month if there is none yet."""
+        """Return the number of the first bulletin of register changes. The first call advances the clock a month to
+        publish it.
+        """
         if not self._has_bulletin:
             await self.pass_time(timedelta(days=32))
             self._has_bulletin = True
@@ -246,19 +258,19 @@ class World:
         return number
 
     async def pass_time(self, span: timedelta) -> None:
-        """Advance the test clock and do everything that falls due."""
+        """Advance the test clock by ``span`` and run all timers that become due."""
         clock = TestClock(
             [Timed(app.state.service, app.state.database) for app in self.apps.values()]
         )
         await clock.advance_to(await clock.now() + span)
 
     async def dead_event(self, service: str) -> str:
-        """Insert a dead letter into the event inbox of ``service``. Returns the event's id."""
+        """Insert a dead-lettered event into the event inbox of ``service`` and return its id."""
         async with self.database(service).begin() as tx:
             return await add_dead_event(tx)
 
     async def circular(self, then: str = "", json: Any = None, **changes: Any) -> dict[str, Any]:
-        """Draft a circular, then do the action ``then`` on it. Returns the circular."""
+        """Draft a circular, perform the action ``then`` on it if given, and return the circular."""
         secretary = self.as_(Who.SECRETARY)
         made: dict[str, Any] = await secretary.post(
             "/v1/circulars", a_circular(**changes), expect=201
@@ -268,14 +280,14 @@ class World:
         return made
 
     async def notice(self) -> str:
-        """Send a notice that needs acknowledgement to the unit ``own``. Returns the notice's path."""
+        """Send the member ``self.own`` a notice that requires acknowledgement, and return the notice's API path."""
         audience = {"kind": "members", "members": [self.own]}
         await self.circular("issue", audience=audience, acknowledgement_required=True)
         newest = (await self.as_(Who.FULL).get("/v1/inbox?unacknowledged=true"))["items"][0]
         return f"/v1/inbox/{newest['id']}"
 
     async def roster(self) -> None:
-        """Wait until the rosters of the other services have the current version of the register."""
+        """Wait until the other services' local copies of the member register (rosters) are up to date."""
         version: int = (await self.as_(Who.PUBLIC).get("/v1/register"))["register_version"]
 
         async def is_known() -> bool:
@@ -292,7 +304,10 @@ _APPLICANTS = count(1)
 
 
 def completed(legal: str = Who.LEGAL) -> dict[str, Any]:
-    """The fields of an application except the identifier. Each call has other names, because a namesake must be confirmed."""
+    """Return all fields of a membership application except the organization's identifier.
+
+    Each call uses a different name, because a duplicate name would need confirmation.
+    """
     number = next(_APPLICANTS)
     return {
         "particulars": {
@@ -308,13 +323,13 @@ def completed(legal: str = Who.LEGAL) -> dict[str, Any]:
 
 
 def a_mandate(sub: str, **changes: Any) -> dict[str, Any]:
-    """The request body of a mandate for the subject ``sub``."""
+    """Return the request body that authorizes the subject ``sub`` as a member's representative."""
     given = {"kind": "entrusted", "name": "李敏", "subject": {"sub": sub}, "scopes": ["vote"]}
     return {**given, **changes}
 
 
 def a_circular(**changes: Any) -> dict[str, Any]:
-    """The request body of a circular to all members."""
+    """Return the request body of a circular to all members."""
     return {
         "category": "regulation",
         "title": {"zh": "关于用户信息保护的通知", "en": "On the protection of users' information"},
@@ -325,7 +340,7 @@ def a_circular(**changes: Any) -> dict[str, Any]:
 
 
 def fresh_services(postgres: TestPostgres) -> Sequence[Service]:
-    """All services, each with a new database."""
+    """Return the definitions of all services, each with a new database."""
     return (
         _fresh(postgres, amendments, AmendmentsSettings),
         _fresh(postgres, cases, CasesSettings, reports_per_day=10_000),
@@ -354,7 +369,10 @@ async def running_world(
     issuer: DevelopmentIssuer = suite.issuer,
     verifies: bool = True,
 ) -> AsyncIterator[World]:
-    """Run ``services`` behind one host. There are no units yet. ``verifies``: they need not fetch the keys of ``issuer``."""
+    """Run ``services`` behind one ASGI host for the duration of the block, without any members.
+
+    If ``verifies`` is true, the services get the keys of ``issuer`` directly. Otherwise they have to fetch them.
+    """
     bus, tokens = MemoryBus(), issuer.verifier() if verifies else None
     async with AsyncExitStack() as stack:
         apps = [create_app(service, bus, parts=parts, tokens=tokens) for service in services]
@@ -375,7 +393,9 @@ async def running_world(
 
 @asynccontextmanager
 async def peopled_world(postgres: TestPostgres) -> AsyncIterator[World]:
-    """Run all services on new databases, with the three units and a convention."""
+    """Run all services on new databases, with a convention, two members and a former member (see
+    ``World.populate``).
+    """
     services = await asyncio.to_thread(fresh_services, postgres)
     async with running_world(services) as world:
         await world.people()

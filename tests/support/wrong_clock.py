@@ -1,4 +1,4 @@
-"""A clock that was ahead, and has been set right."""
+"""Simulate a system clock that ran ahead and has since been corrected."""
 
 from datetime import timedelta
 
@@ -18,7 +18,7 @@ _INSTANTS = text(
 
 
 async def written_ahead(database: Database, ahead: timedelta = timedelta(hours=8)) -> None:
-    """Change all times in ``database`` as if the clock had been ``ahead`` when they were written."""
+    """Add ``ahead`` to every timestamp in ``database``, as if the clock had been fast when they were written."""
     async with database.engine.begin() as db:
         for table, columns in (await db.execute(_INSTANTS)).all():
             changes = ", ".join(f"{column} = {column} + :ahead" for column in columns)

@@ -1,27 +1,28 @@
-"""A stand-in for ``docker compose`` that runs the project's containers as processes, for tests.
+"""An emulation of ``docker compose`` for tests, which runs the project's containers as plain processes.
 
     with Machine() as machine:
         machine.run("docker compose up --detach --build --wait", folder=checkout)
 
-A machine is a set of Linux namespaces. In it, ``docker`` is this stand-in, and each container has its own files, processes
-and network address, and finds the others by name. So the commands of ``docker-compose.yml`` and of the manual run as they are
-written. Nothing outside changes, there is no way to another network, and everything ends with the test.
+A ``Machine`` is a sandbox made of Linux namespaces, in which the ``docker`` command is this emulation. Each container
+has its own file system, processes and network address, and resolves the others by name, so the commands in
+``docker-compose.yml`` and in the manual run unchanged. The sandbox changes nothing on the host, has no outside network
+access, and ends with the test.
 
-| module | job |
+| module | purpose |
 | --- | --- |
-| ``machine`` | starts the machine, runs commands in it, and opens ports between it and the test |
-| ``__main__`` | the command ``docker compose``, in the machine |
-| ``compose_file`` | reads ``docker-compose.yml`` and ``.env`` |
+| ``machine`` | starts the sandbox, runs commands in it, and forwards ports between it and the test |
+| ``__main__`` | the ``docker compose`` command inside the sandbox |
+| ``compose_file`` | parses ``docker-compose.yml`` and ``.env`` |
 | ``images`` | builds images from a Dockerfile |
-| ``description`` | makes containers from what the compose file and an image say |
-| ``container`` | what a container is made of, and how it starts and stops |
-| ``keeper`` | a process beside each container, which restarts it and asks for its health |
-| ``network`` | bridges, names, and ports that are passed on |
-| ``isolation`` | the files, user and processes that a command in a container sees |
-| ``proxy`` | the proxy that ends TLS, for requests of the test |
-| ``servers`` | Dockerfiles for PostgreSQL, RabbitMQ and nginx, with the behaviour of the official images |
+| ``description`` | derives a container's configuration from the compose file and its image |
+| ``container`` | a container's configuration and lifecycle |
+| ``keeper`` | a supervisor process per container, which restarts it and runs its health checks |
+| ``network`` | bridges, DNS and port forwarding |
+| ``isolation`` | isolates a container's file system, user and processes |
+| ``proxy`` | a simulated TLS-terminating proxy for the test's requests |
+| ``servers`` | Dockerfiles for PostgreSQL, RabbitMQ and nginx that behave like the official images |
 
-It does the parts of Compose 2 that this project uses, and refuses all others.
+Only the features of Compose 2 that this project uses are implemented. All others are rejected.
 """
 
 from tests.support.containers.machine import Machine

@@ -1,4 +1,4 @@
-"""The command ``docker compose`` in a machine. Options that it does not know are errors."""
+"""The emulated ``docker compose`` command that runs inside a ``Machine``. Unsupported options are errors."""
 
 import json
 import os
@@ -22,7 +22,7 @@ PROJECT = "gongyue"
 
 
 class Compose:
-    """Does what the commands say. Raises Refused where Compose fails."""
+    """The ``docker compose`` subcommands, one method each. They raise ``ComposeError`` where Compose would fail."""
 
     def __init__(self, file: ComposeFile) -> None:
         self._file = file
@@ -32,11 +32,13 @@ class Compose:
             self._image(name, anew=True)
 
     def config(self, given: Namespace) -> None:
-        """Of the whole configuration, only the first line is printed."""
+        """Emulate ``docker compose config``: print the service names with ``--services``, otherwise only the ``name:``
+        line.
+        """
         print(*self._file.chosen([]) if given.services else [f"name: {PROJECT}"], sep="\n")
 
     def volume(self, given: Namespace) -> None:
-        """``docker volume inspect``, without its output."""
+        """Emulate ``docker volume inspect``: fail if the volume does not exist, and print nothing."""
         project, _, name = given.name.partition("_")
         if project != PROJECT or not (VOLUMES / name).exists():
             raise Refused(f"get {given.name}: no such volume")
@@ -74,7 +76,7 @@ class Compose:
         os.execvpe(command[0], command, dict(container.environment))
 
     def stop(self, given: Namespace) -> None:
-        """Those that need others end first."""
+        """Stop the containers, each before the containers that it depends on."""
         known = existing()
         running = {n for n in given.names or known if known[n].status == "running"}
         while running:
@@ -123,7 +125,9 @@ class Compose:
         return known or images.build(service["image"], self._file.folder, service.get("build"))
 
     def _converge(self, names: Sequence[str], *, build: bool = False) -> dict[str, Container]:
-        """Replace the containers that have changed. Only then start what does not run, each after what it needs."""
+        """Recreate the containers whose configuration has changed, then start those not running, in dependency
+        order.
+        """
         wanted = [described(self._file, name, self._image(name, anew=build)) for name in names]
         make_bridges(self._file.networks)
         known = existing()
@@ -151,7 +155,10 @@ class Compose:
     def _can_start(
         self, name: str, started: Mapping[str, Container], waiting: Collection[str] = ()
     ) -> bool:
-        """Whether all is ready that the service needs. Without ``--no-deps``, that has started, or waits to start."""
+        """Check whether all dependencies of the service are ready.
+
+        Dependencies that are in neither ``started`` nor ``waiting`` are ignored, which happens only with ``--no-deps``.
+        """
         needs = self._file.needs(name).items()
         return not any(need in waiting for need, _ in needs) and all(
             is_ready(started[need], how) for need, how in needs if need in started
@@ -159,7 +166,7 @@ class Compose:
 
 
 def is_ready(container: Container, how: str) -> bool:
-    """Whether others can go on that wait for this. Raises Refused if that will never be."""
+    """Check whether the container meets the ``depends_on`` condition. Raise ``ComposeError`` if it never will."""
     status, state = container.status, container.state
     if how == COMPLETED:
         fails = status == "exited" and state["code"]
@@ -168,7 +175,7 @@ def is_ready(container: Container, how: str) -> bool:
         fails, is_right = False, status != "created"
     else:
         is_right = status == "running" and state["health"] in ("", "healthy") and state["starts"]
-        # Compose would wait as long as a container ends and starts again.
+        # Fail on a restart loop, where the real Compose would keep waiting.
         is_repeating = state["starts"] > 1 and not is_right
         fails = status == "exited" or state["health"] == "unhealthy" or is_repeating
     if fails:
@@ -179,7 +186,7 @@ def is_ready(container: Container, how: str) -> bool:
 
 
 def end(containers: Iterable[Container]) -> None:
-    """Stop these containers at the same time."""
+    """Stop the containers concurrently and wait until they have exited."""
     stopping = list(containers)
     for container in stopping:
         container.stop()
@@ -188,7 +195,7 @@ def end(containers: Iterable[Container]) -> None:
 
 
 def arguments() -> ArgumentParser:
-    """The commands and options that the stand-in knows."""
+    """Build the argument parser for the supported ``docker`` commands and options."""
     docker = ArgumentParser(prog="docker", allow_abbrev=False)
     groups = docker.add_subparsers(required=True)
     volume = groups.add_parser("volume", allow_abbrev=False)

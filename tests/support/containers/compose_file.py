@@ -19,12 +19,12 @@ _SETTING = re.compile(
 
 
 class Refused(Exception):
-    """Compose would refuse this. The message says why."""
+    """Raised when Docker Compose would fail, or when a feature is not emulated."""
 
 
 @dataclass(frozen=True, slots=True)
 class ComposeFile:
-    """The services of ``docker-compose.yml`` by name, with all variables filled in."""
+    """A parsed ``docker-compose.yml``, with all variables interpolated."""
 
     folder: Path
     services: Mapping[str, Mapping[str, Any]]
@@ -32,9 +32,9 @@ class ComposeFile:
     profiles: frozenset[str]
 
     def chosen(self, names: Sequence[str], *, alone: bool = False) -> list[str]:
-        """The services with these names and, unless ``alone``, all that they depend on, which come first.
+        """Return the named services, preceded by their dependencies unless ``alone`` is set.
 
-        Without names: all of the active profiles.
+        If ``names`` is empty, select all services of the active profiles.
         """
         if unknown := set(names) - self.services.keys():
             raise Refused(f"no such service: {', '.join(sorted(unknown))}")
@@ -44,7 +44,7 @@ class ComposeFile:
         return list(dict.fromkeys(found for name in wanted for found in self._with_needed(name)))
 
     def needs(self, name: str) -> Mapping[str, str]:
-        """What the service depends on, with the condition for each."""
+        """Return the service's dependencies, each mapped to its ``depends_on`` condition."""
         given = self.services.get(name, {}).get("depends_on", {})
         if isinstance(given, list):
             return dict.fromkeys(given, "service_started")
@@ -61,17 +61,20 @@ class ComposeFile:
 
 
 def read(folder: Path, environment: Mapping[str, str]) -> ComposeFile:
-    """The compose file in ``folder``. The ``environment`` counts more than ``.env``. Raises Refused."""
+    """Parse the compose file in ``folder``. Variables in ``environment`` override those in ``.env``.
+
+    Raise ``ComposeError`` if a variable cannot be interpolated.
+    """
     env_file = folder / ".env"
     text = env_file.read_text(encoding="utf-8") if env_file.exists() else ""
     settings = {**settings_in(text, environment), **environment}
     content = yaml.safe_load((folder / FILE).read_text(encoding="utf-8"))
     filled = _filled(content["services"], settings)
-    # nobody waits for those that are not wanted
+    # Drop services scaled to 0, so that no other service waits for them.
     services = {name: s for name, s in filled.items() if str(s.pop("scale", 1)) != "0"}
     for service in services.values():
         given = service.get("environment", {})
-        # a setting without a value is passed on if there is one
+        # A variable listed without a value is taken from the environment or .env, if it is set there.
         passed = {
             name: settings.get(name) if value is None else value for name, value in given.items()
         }
@@ -85,7 +88,7 @@ def read(folder: Path, environment: Mapping[str, str]) -> ComposeFile:
 
 
 def settings_in(text: str, environment: Mapping[str, str]) -> dict[str, str]:
-    """The settings in the text of a ``.env``. Only single quotes keep a ``$`` from being read as a variable."""
+    """Parse the text of a ``.env`` file into a dict. Variables are interpolated, except in single-quoted values."""
     found: dict[str, str] = {}
     for line in _SETTING.finditer(text):
         value = line["plain"] or ""
@@ -100,7 +103,10 @@ def settings_in(text: str, environment: Mapping[str, str]) -> dict[str, str]:
 
 
 def interpolated(text: str, settings: Mapping[str, str]) -> str:
-    """Fill in ``$A``, ``${A}``, ``${A:-default}`` and ``${A:?complaint}``; a default can contain others. ``$$`` is a dollar."""
+    """Expand ``$A``, ``${A}``, ``${A:-default}`` and ``${A:?error}`` in ``text``.
+
+    A default can contain further variables. ``$$`` is a literal dollar sign.
+    """
     done = ""
     while found := _VARIABLE.search(text):
         done += text[: found.start()]
@@ -127,7 +133,7 @@ def _value(name: str, rest: str, settings: Mapping[str, str]) -> str:
 
 
 def _until_closed(text: str) -> tuple[str, str]:
-    """What is before the brace that closes the first one, and what is behind it."""
+    """Split ``text``, which follows an opening brace, into the parts before and after the matching closing brace."""
     depth = 1
     for at, sign in enumerate(text):
         depth += (sign == "{") - (sign == "}")

@@ -1,6 +1,7 @@
-"""A container: what it is made of, and how it starts and stops.
+"""The configuration and lifecycle of an emulated container.
 
-Its folder has this description, the changes to its files, its log and its state. While it runs, a keeper runs beside it.
+Each container has a directory with its configuration, writable file system layer, log and state. A supervisor process
+(the keeper) accompanies it while it runs.
 """
 
 import fcntl
@@ -26,7 +27,7 @@ CONTAINERS = STATE / "containers"
 
 @dataclass(frozen=True, slots=True)
 class Container:
-    """What a container is made of. Compose replaces one if any of this has changed."""
+    """The configuration of an emulated container. Compose recreates the container if any field changes."""
 
     name: str
     digest: str
@@ -36,10 +37,10 @@ class Container:
     folder: str
     mounts: Sequence[Sequence[str]]
     networks: Mapping[str, Sequence[str]]
-    """The names that it has in each network."""
+    """The container's DNS names in each network."""
     hostname: str
     ports: Sequence[Sequence[Any]]
-    """Address and port on the machine, and the port of the container."""
+    """The published ports, each as (host address, host port, container port)."""
     read_only: bool
     has_rights: bool
     files: int | None
@@ -50,17 +51,20 @@ class Container:
 
     @property
     def place(self) -> Path:
-        """Its own folder."""
+        """The directory that holds the container's configuration, state and log."""
         return CONTAINERS / self.name
 
     @property
     def made_of(self) -> str:
-        """All of this, as it is written down."""
+        """The container's configuration, serialized as JSON."""
         return json.dumps(asdict(self))
 
     @property
     def status(self) -> str:
-        """``created``, ``running`` or ``exited``. The keeper holds a lock as long as it lives."""
+        """The container's status: ``created``, ``running`` or ``exited``.
+
+        The status is derived from a file lock that the supervisor process holds while it is alive.
+        """
         try:
             with (self.place / "keeper").open() as keeper:
                 fcntl.flock(keeper, fcntl.LOCK_SH | fcntl.LOCK_NB)
@@ -72,7 +76,7 @@ class Container:
 
     @property
     def state(self) -> dict[str, Any]:
-        """Its ``health``, the exit ``code``, and the number of ``starts``."""
+        """A dict with the container's ``health``, its exit ``code`` and its number of ``starts``."""
         file = self.place / "state"
         return (
             json.loads(file.read_text())
@@ -82,28 +86,28 @@ class Container:
 
     @property
     def log(self) -> str:
-        """What it has written."""
+        """The container's output so far (stdout and stderr)."""
         file = self.place / "log"
         return file.read_text(errors="replace") if file.exists() else ""
 
     @property
     def first_pid(self) -> int:
-        """The number of its first process on the machine."""
+        """The PID of the container's main process, as seen from the enclosing ``Machine``."""
         return int((self.place / "pid").read_text())
 
     def create(self) -> None:
-        """Write down what it is made of."""
+        """Create the container's directory and save its configuration there."""
         self.place.mkdir(parents=True)
         (self.place / "made-of").write_text(self.made_of)
 
     def start(self) -> None:
-        """Start it. Its output goes to its log."""
+        """Start the container in the background, appending its output to its log."""
         (self.place / "state").unlink(missing_ok=True)
         with (self.place / "log").open("ab") as log:
             self._keep(stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
 
     def run(self) -> int:
-        """Run it in the foreground, and remove it. Returns its exit status."""
+        """Run the container in the foreground, remove it afterwards, and return its exit status."""
         self.create()
         try:
             return self._keep().wait()
@@ -111,22 +115,22 @@ class Container:
             self.remove()
 
     def stop(self) -> None:
-        """Ask the keeper to end it."""
+        """Signal the supervisor process to stop the container, without waiting."""
         if self.status == "running":
             with suppress(ProcessLookupError):
                 os.kill(int((self.place / "keeper").read_text()), signal.SIGTERM)
 
     def wait_until_ended(self) -> None:
-        """Wait for that."""
+        """Block until the container is not running."""
         while self.status == "running":
             time.sleep(0.02)
 
     def remove(self) -> None:
-        """Remove it with its files. Its volumes stay."""
+        """Remove the container and its files, but not its volumes."""
         shutil.rmtree(self.place)
 
     def first_process(self) -> list[str]:
-        """The command line that runs the container itself."""
+        """Return the command line that runs the container's main process."""
         at, upper, work = (self.place / name for name in ("root", "upper", "work"))
         for folder in (upper, work):
             folder.mkdir(exist_ok=True)
@@ -145,7 +149,10 @@ class Container:
         )
 
     def further_process(self, command: Sequence[str], user: str | None = None) -> list[str]:
-        """The command line that runs ``command`` in the container, too. It needs its environment."""
+        """Return the command line that runs ``command`` inside the running container, like ``docker exec``.
+
+        The caller must run it with the container's ``environment``.
+        """
         who = as_user(user or self.user, self.folder, has_rights=self.has_rights)
         return [*inside(self.first_pid), *who, *command]
 
@@ -169,7 +176,7 @@ class Container:
 
 
 def existing() -> dict[str, Container]:
-    """All containers by name, including those that have ended."""
+    """Return all containers by name, including those that have exited."""
     found: dict[str, Container] = {}
     for file in sorted(CONTAINERS.glob("*/made-of")):
         with suppress(FileNotFoundError):  # another command has just removed it

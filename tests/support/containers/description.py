@@ -1,4 +1,4 @@
-"""Makes containers from what the compose file and an image say about them."""
+"""Build container configurations from the compose file and the image."""
 
 import os
 import re
@@ -21,12 +21,14 @@ _WITHOUT_EFFECT = (
     "logging",
     "security_opt",
     "shm_size",
-)  # without capabilities, nobody gets new ones
+)  # without capabilities, no process can gain new ones
 _SECONDS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600}
 
 
 def described(file: ComposeFile, name: str, image: Image) -> Container:
-    """The container of the service ``name``. Raises Refused for what the stand-in does not know."""
+    """Build the container configuration for the service ``name``. Raise ``ComposeError`` for unsupported Compose
+    keys.
+    """
     left = {**file.services[name]}
     for known in (*_ELSEWHERE, *_WITHOUT_EFFECT):
         left.pop(known, None)
@@ -63,7 +65,7 @@ def for_one_command(
     user: str | None,
     volumes: Sequence[str],
 ) -> Container:
-    """A container for ``docker compose run``: without restarts, ports and names of its own."""
+    """Derive a one-off container for ``docker compose run``, without restarts, health checks, ports or DNS names."""
     return replace(
         like,
         name=f"{like.name}-run-{os.getpid()}",
@@ -80,18 +82,18 @@ def for_one_command(
 def _bound(folder: Path, volume: str) -> tuple[str, str, str]:
     source, place, *options = volume.split(":")
     path = folder / source
-    if not path.exists():  # Docker makes a folder
+    if not path.exists():  # Docker creates a missing source as a directory
         path.mkdir(parents=True)
     return str(path), place, options[0] if options else "rw"
 
 
 def _volume(file: ComposeFile, image: Image, name: str, volume: str) -> tuple[str, str, str]:
-    if ":" not in volume:  # it has no name
+    if ":" not in volume:  # anonymous volume
         volume = f"{name}{volume.replace('/', '-')}:{volume}"
     elif volume.startswith((".", "/")):
         return _bound(file.folder, volume)
     source, place, *_ = volume.split(":")
-    if not (VOLUMES / source).exists():  # a new volume gets what the image has there
+    if not (VOLUMES / source).exists():  # a new volume starts with the image's files at that path
         given = image.root / place.lstrip("/")
         for folder in (given, VOLUMES):
             folder.mkdir(parents=True, exist_ok=True)

@@ -1,6 +1,7 @@
-"""Builds images from a Dockerfile. An image is a folder with its files, and the settings of its containers.
+"""Build emulated images from a Dockerfile. An image is a directory of files plus default container settings.
 
-Packages are not installed: where the Dockerfile copies them from another stage, containers have those of ``.venv``.
+Python packages are not installed: where the Dockerfile copies them from another stage, containers use those of
+``.venv``.
 """
 
 import hashlib
@@ -22,14 +23,14 @@ IMAGES = STATE / "images"
 SERVERS = Path(__file__).parent / "servers"
 _NAMES = STATE / "tags"
 _WITHOUT_EFFECT = {"ARG", "EXPOSE", "HEALTHCHECK"}
-"""The compose file has health checks of its own."""
+"""Dockerfile instructions that are ignored. The compose file defines its own health checks."""
 
 Step = tuple[str, str]
 
 
 @dataclass(slots=True)
 class Image:
-    """What ``docker inspect`` shows of an image. ``digest`` names its folder."""
+    """An image's settings, as ``docker inspect`` would show them. ``digest`` is the name of its directory."""
 
     digest: str
     environment: dict[str, str] = field(default_factory=lambda: {"PATH": PATH})
@@ -40,18 +41,21 @@ class Image:
 
     @property
     def root(self) -> Path:
-        """Its files."""
+        """The root directory of the image's file system."""
         return IMAGES / self.digest / "root"
 
 
 def find(name: str) -> Image | None:
-    """The image with this name, if it was built."""
+    """Return the image with this name, or None if it has not been built."""
     tag = _NAMES / name
     return Image(**json.loads(tag.read_text())) if tag.exists() else None
 
 
 def build(name: str, context: Path, how: Mapping[str, Any] | None) -> Image:
-    """Build the image ``name`` as the compose file says, or the stand-in of a server's official image."""
+    """Build the image ``name`` from ``how``, the ``build`` section of a Compose service.
+
+    If ``how`` is None, build the local substitute for an official image, such as PostgreSQL's.
+    """
     if how is None:
         context = SERVERS / name.partition(":")[0]
         how = {"dockerfile": "Dockerfile"}
@@ -71,7 +75,9 @@ def build(name: str, context: Path, how: Mapping[str, Any] | None) -> Image:
 
 
 def _stages(text: str) -> dict[str | None, tuple[str, list[Step]]]:
-    """The steps of each stage and the image that it begins with. The last one is also the stage None."""
+    """Parse a Dockerfile into ``(base image, steps)`` by stage name. The last stage is also stored under the key
+    None.
+    """
     stages: dict[str | None, tuple[str, list[Step]]] = {}
     for line in re.sub(r"\\\n|^#.*\n", "", text, flags=re.M).splitlines():
         instruction, _, value = line.strip().partition(" ")
@@ -95,12 +101,12 @@ def _steps(
         if instruction not in _WITHOUT_EFFECT:
             is_filled = (
                 instruction == "COPY"
-            )  # the shell fills in RUN, and ENV also knows what is set before
+            )  # RUN is expanded by the shell, and ENV later, when earlier variables are known
             yield instruction, Template(value).substitute(arguments) if is_filled else value
 
 
 def _digest(context: Path, steps: Sequence[Step]) -> str:
-    """What the image depends on: its steps, and the files that it copies."""
+    """Return a hash of the image's build steps and of the files that they copy."""
     found = hashlib.sha256(repr(steps).encode())
     for instruction, value in steps:
         if instruction == "COPY" and not value.startswith("--from"):

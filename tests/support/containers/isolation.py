@@ -1,6 +1,6 @@
-"""The files, the user and the processes that a command in a container sees.
+"""Isolate the file system, user and processes of an emulated container.
 
-Programs and libraries are those of this machine, which cannot be changed from inside. Everything else comes from the image.
+Programs and libraries are mounted read-only from the host. Everything else comes from the image.
 """
 
 import shlex
@@ -10,10 +10,10 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 STATE = Path("/run/containers")
-"""Everything that belongs to the containers, in the memory of the machine."""
+"""The directory for all container state, on the sandbox's tmpfs."""
 
 VENV, TOOLS = Path("/opt/gongyue"), Path("/opt/tools")
-"""Where images have the packages of ``.venv`` and the programs of ``tests.support.tools``."""
+"""Mount points in containers for the packages of ``.venv`` and the programs of ``tests.support.tools``."""
 
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
@@ -21,7 +21,7 @@ _SYSTEM = [path for path in map(Path, ("/usr", "/bin", "/sbin", "/lib", "/lib64"
 
 
 def provided() -> dict[Path, Path]:
-    """Folders of this machine that every container can read, by their place in it."""
+    """Return the host directories that are mounted read-only in every container, keyed by mount point."""
     python = Path(sys.base_prefix).resolve()
     folders = {path: path for path in _SYSTEM if not path.is_symlink()}
     if not python.is_relative_to("/usr"):
@@ -31,7 +31,7 @@ def provided() -> dict[Path, Path]:
 
 
 def bare_root(root: Path) -> None:
-    """Make the files of an image that has only the programs of this machine."""
+    """Create a minimal root file system for an image, which relies on the host's programs."""
     root.mkdir(parents=True)
     for path in _SYSTEM:
         if path.is_symlink():
@@ -54,7 +54,7 @@ def bare_root(root: Path) -> None:
                 "--archive",
                 str(given),
                 str(etc),
-            ]  # other users than root cannot read the keys
+            ]  # only root can read the private keys
             subprocess.run(copy, check=False, stderr=subprocess.DEVNULL)
 
 
@@ -71,9 +71,10 @@ def enclosed(
     files: int | None = None,
     pid_file: Path | None = None,
 ) -> list[str]:
-    """The command line that runs ``command`` as the first process of a new container.
+    """Return the command line that runs ``command`` as the main process of a new container.
 
-    ``root``: the command that mounts its files ``at`` a folder. ``mounts``: type or source, place, and options.
+    ``root`` is the command that mounts the container's file system at the directory ``at``. Each item of ``mounts`` is
+    (source or ``tmpfs``, mount point, options).
     """
     script = ["mkdir -p " + shlex.quote(str(at)), shlex.join(root)]
     given = [(str(source), str(place), "ro") for place, source in provided().items()]
@@ -85,7 +86,7 @@ def enclosed(
         script.append(shlex.join(["mount", "-o", "remount,ro", str(at)]))
     if files is not None:
         script.append(f"ulimit -n {files}")
-    if pid_file is not None:  # /proc has the numbers of the machine until `chroot`
+    if pid_file is not None:  # /proc shows the sandbox's PIDs until `chroot`
         script.append(f"read -r pid _ </proc/self/stat; echo $pid >{shlex.quote(str(pid_file))}")
     inside = ["chroot", str(at), *as_user(user, folder, has_rights=has_rights), *command]
     script.append(f"exec {shlex.join(inside)}")
@@ -94,7 +95,10 @@ def enclosed(
 
 
 def as_user(user: str, folder: str, *, has_rights: bool) -> list[str]:
-    """The beginning of a command line that runs the rest as ``user``, which is a number or two."""
+    """Return a command prefix that runs a command as ``user`` (``uid`` or ``uid:gid``) in the directory ``folder``.
+
+    Unless ``has_rights`` is set, all Linux capabilities are dropped.
+    """
     uid, _, gid = user.partition(":")
     rights = [] if has_rights else ["--bounding-set=-all", "--inh-caps=-all", "--no-new-privs"]
     ids = [f"--reuid={uid}", f"--regid={gid or 0}", "--clear-groups"]
@@ -102,7 +106,7 @@ def as_user(user: str, folder: str, *, has_rights: bool) -> list[str]:
 
 
 def inside(pid: int) -> list[str]:
-    """The beginning of a command line that runs the rest in the container whose first process is ``pid``."""
+    """Return a command prefix that runs a command inside the container whose main process is ``pid``."""
     return ["nsenter", f"--target={pid}", "--mount", "--pid", "--ipc", "--net", "--uts", "--root"]
 
 
@@ -117,7 +121,9 @@ def _mounting(source: str, place: str, options: str) -> list[str]:
 
 
 def environment(given: Mapping[str, str], root: Path, user: str) -> dict[str, str]:
-    """The variables of a container, with those that Docker adds."""
+    """Return a container's environment variables: ``given``, plus the ``PATH`` and ``HOME`` defaults that Docker
+    adds.
+    """
     accounts = [line.split(":") for line in (root / "etc/passwd").read_text().splitlines()]
     home = next((account[5] for account in accounts if account[2] == user.partition(":")[0]), "/")
     return {"PATH": PATH, "HOME": home, **given}

@@ -1,4 +1,6 @@
-"""Runs beside a container, in its network: restarts it, asks for its health, and ends it."""
+"""The supervisor process of a container. It runs in the container's network, and restarts, health-checks and stops
+it.
+"""
 
 import asyncio
 import json
@@ -20,7 +22,7 @@ SHORTEST_INTERVAL = 0.2
 
 
 class Keeper:
-    """Keeps one container. ``ports``: sockets that listen on the machine."""
+    """Supervisor for one container. ``ports`` holds the listening sockets of its published ports."""
 
     def __init__(self, container: Container, ports: Sequence[socket.socket]) -> None:
         self.container = container
@@ -29,7 +31,7 @@ class Keeper:
         self._stopping = asyncio.Event()
 
     async def keep(self) -> int:
-        """Run the container until it ends for good. Returns its exit status."""
+        """Run the container until it exits and is not restarted, and return its exit status."""
         loop = asyncio.get_running_loop()
         for ending in (signal.SIGTERM, signal.SIGINT):
             loop.add_signal_handler(ending, self._stopping.set)
@@ -83,16 +85,16 @@ class Keeper:
             pause = min(2 * pause, LONGEST_PAUSE)
 
     async def _end(self, ended: "asyncio.Task[int]") -> None:
-        """Ask the first process to end, and kill it if it takes too long."""
+        """Send the stop signal to the container's main process, and kill it after the grace period."""
         while not (self.container.place / "pid").exists() and not ended.done():
-            await asyncio.wait({ended}, timeout=SHORTEST_INTERVAL)  # it is about to start
+            await asyncio.wait({ended}, timeout=SHORTEST_INTERVAL)  # the process is still starting
         for how in (self.container.stop_signal, "SIGKILL"):
             if not ended.done():
                 os.kill(self.container.first_pid, signal.Signals[how])
                 await asyncio.wait({ended}, timeout=self.container.stop_seconds)
 
     async def _watch(self) -> None:
-        """Ask for the container's health until this is cancelled."""
+        """Run the container's health check periodically until the task is cancelled."""
         health = self.container.health
         if health is None:
             return
@@ -101,7 +103,8 @@ class Keeper:
         self._tell(health="starting")
         while True:
             is_starting = self._state["health"] == "starting"
-            # So that tests need not wait, it is asked again soon while it starts. But this must not take most of the processor.
+            # Check more often during startup so that tests wait less, but not so often that the checks take most of the
+            # CPU.
             soon = max(SHORTEST_INTERVAL, time.monotonic() - asked)
             await asyncio.sleep(soon if is_starting else health["interval"])
             asked = time.monotonic()

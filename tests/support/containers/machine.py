@@ -1,4 +1,4 @@
-"""A machine of its own for containers, made of Linux namespaces. It ends with the process that started it."""
+"""A sandbox for emulated containers, made of Linux namespaces. It ends with the process that started it."""
 
 import os
 import shlex
@@ -13,11 +13,11 @@ from tests.support.tools import find_tool
 
 ROOT = Path(__file__).parents[3]
 ADDRESS = "203.0.113.1"
-"""Where the containers find servers of the test, as if these were on the Internet."""
+"""The IP address at which containers reach the test's mock servers, as if these were on the Internet."""
 
 _BIN = "/run/bin"
-# Python waits for the end of the test, which closes the pipe, even if it was killed. With this first process the kernel ends
-# all others.
+# The final Python process waits until the pipe closes, which happens when the test exits, even if it is killed. It is
+# PID 1 in the sandbox, so the kernel then kills all other processes there.
 _BOOT = f"""
 read -r pid _ </proc/self/stat
 mount -t proc proc /proc
@@ -42,7 +42,10 @@ socket.send_fds(socket.socket(fileno=int(sys.argv[2])), [b"."], [listener.fileno
 
 
 class Machine:
-    """Runs commands, in which ``docker compose`` is the stand-in. Its folders are those of this machine, but for /srv and /run."""
+    """A sandbox that runs shell commands with an emulated ``docker compose``.
+
+    It shares the host's file system, except for /srv and /run.
+    """
 
     def __init__(self, tools: Sequence[str] = ("nginx",)) -> None:
         self._tools = tools
@@ -67,7 +70,7 @@ class Machine:
         pid = self._first.stdout.readline().strip()
         if not pid:
             text = self._first.stderr.read()
-            import pytest  # not in the machine, where each `docker` would load it
+            import pytest  # imported late, or each `docker` command in the sandbox would load it
 
             pytest.skip(f"needs Linux namespaces, and root or the package uidmap: {text}")
         self._enter = ["nsenter", f"--target={pid}", *namespaces, *([] if is_root else ["--user"])]
@@ -87,9 +90,9 @@ class Machine:
         environment: Mapping[str, str] | None = None,
         **options: Any,
     ) -> subprocess.CompletedProcess[str]:
-        """Run a shell command in ``folder``. ``options``: those of ``subprocess.run``."""
+        """Run a shell command in the sandbox, in the directory ``folder``. ``options`` go to ``subprocess.run``."""
         path = os.environ["PATH"]  # noqa: TID251 - the machine's PATH
-        return subprocess.run(  # noqa: PLW1510 - in the options
+        return subprocess.run(  # noqa: PLW1510 - check is set in the options
             [*self._enter, f"--wdns={folder}", "sh", "-c", command],
             env={"PATH": f"{_BIN}:{path}", "HOME": "/root", **(environment or {})},
             text=True,
@@ -97,11 +100,13 @@ class Machine:
         )
 
     def start(self, command: Sequence[str | Path], **options: Any) -> subprocess.Popen[Any]:
-        """Start a program, which ends with the machine at the latest. ``options``: those of ``subprocess.Popen``."""
+        """Start a program in the sandbox; it is killed when the sandbox ends. ``options`` go to
+        ``subprocess.Popen``.
+        """
         return subprocess.Popen([*self._enter, f"--wdns={ROOT}", *command], **options)
 
     def listen(self, host: str, port: int) -> socket.socket:
-        """A socket for a server of the test, which the containers find as ``host``."""
+        """Return a listening socket for a mock server, which containers can reach as ``host`` on ``port``."""
         ours, theirs = socket.socketpair()
         with ours, theirs:
             script = shlex.join([sys.executable, "-c", _LISTEN, str(port), str(theirs.fileno())])
@@ -111,13 +116,15 @@ class Machine:
         return socket.socket(fileno=numbers[0])
 
     def port(self, number: int) -> int:
-        """A port here, on 127.0.0.1, that leads to the port ``number`` on the machine's 127.0.0.1."""
+        """Forward a free local port on 127.0.0.1 to port ``number`` on the sandbox's loopback, and return the local
+        port.
+        """
         with socket.create_server(("127.0.0.1", 0)) as here:
             self.forward(here, number)
             return int(here.getsockname()[1])
 
     def forward(self, listener: socket.socket, number: int) -> None:
-        """Lead the connections of ``listener`` to the port ``number`` on the machine's 127.0.0.1."""
+        """Forward the connections that ``listener`` accepts to port ``number`` on the sandbox's loopback."""
         module = "tests.support.containers.network"
         command = [sys.executable, "-m", module, str(listener.fileno()), str(number)]
         self._forwarders.append(self.start(command, pass_fds=[listener.fileno()]))

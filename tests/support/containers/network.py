@@ -1,4 +1,4 @@
-"""The networks of the containers: a bridge for each, names, and ports that the machine passes on."""
+"""Networking for emulated containers: a bridge per network, DNS and port forwarding."""
 
 import asyncio
 import json
@@ -20,7 +20,7 @@ _IS_ADDRESS, _ANSWERED, _NO_SUCH_NAME = 1, 0x8180, 0x8183
 
 
 def make_bridges(networks: Mapping[str, Mapping[str, Any]]) -> None:
-    """Make the bridges that are missing."""
+    """Create a Linux bridge for each Compose network that does not have one yet."""
     _BRIDGES.mkdir(exist_ok=True)
     for name, how in networks.items():
         if not (_BRIDGES / name).exists():
@@ -33,7 +33,7 @@ def make_bridges(networks: Mapping[str, Mapping[str, Any]]) -> None:
 
 
 def connect(networks: Iterable[str]) -> dict[str, str]:
-    """Connect the network namespace of this process with ``networks``. Returns its address in each."""
+    """Attach this process's network namespace to ``networks``, and return its IP address in each."""
     number, addresses = os.getpid(), {}
     _ip("link", "set", "lo", "up")
     for at, name in enumerate(networks):
@@ -55,7 +55,7 @@ def _ip(*arguments: str, within: Iterable[str] = ()) -> None:
 
 
 class Names(asyncio.DatagramProtocol):
-    """Answers DNS queries of a container with the addresses of the others in its networks, and with ``/etc/hosts``."""
+    """A container's DNS server. It resolves the containers in the same networks and the names in ``/etc/hosts``."""
 
     def __init__(self, networks: Iterable[str]) -> None:
         self._folders = [_NAMES / network for network in networks]
@@ -87,7 +87,7 @@ class Names(asyncio.DatagramProtocol):
 
 
 def named(networks: Mapping[str, Iterable[str]], addresses: Mapping[str, str]) -> Iterator[Path]:
-    """The files that give the names in ``networks`` to these addresses."""
+    """Yield the paths of the marker files that register a container's DNS names for its address in each network."""
     for network, names in networks.items():
         for name in names:
             (_NAMES / network / name).mkdir(parents=True, exist_ok=True)
@@ -95,7 +95,7 @@ def named(networks: Mapping[str, Iterable[str]], addresses: Mapping[str, str]) -
 
 
 async def forward(listener: socket.socket, host: str, port: int) -> None:
-    """Pass on each connection of ``listener`` to ``host``."""
+    """Start forwarding each connection that ``listener`` accepts to ``host`` and ``port``."""
 
     async def passed_on(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         with suppress(OSError):

@@ -1,10 +1,12 @@
-"""The proxy in front of a deployment, which ends TLS."""
+"""A simulation of the TLS-terminating reverse proxy in front of a deployment."""
 
 import httpx
 
 
 class TlsProxy(httpx.AsyncBaseTransport):
-    """Passes on what a client sends to an https:// address, without TLS, to a port on 127.0.0.1."""
+    """An httpx transport that sends ``https://`` requests as plain HTTP to a port on 127.0.0.1, like a reverse
+    proxy.
+    """
 
     def __init__(self, port: int) -> None:
         self._port = port
