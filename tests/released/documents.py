@@ -1,4 +1,4 @@
-"""Compares two versions of an OpenAPI document: does a program that was written for the old one still work?"""
+"""Detect breaking changes between two versions of an OpenAPI document."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -7,7 +7,7 @@ from tests.released.schemas import Comparison, Schema, forms
 
 
 def breaks(old: Schema, new: Schema) -> Iterator[str]:
-    """What breaks the program, one sentence each."""
+    """Yield a message for each change that breaks a client of the ``old`` document."""
     schemes = new.get("components", {}).get("securitySchemes", {})
     for name, scheme in old.get("components", {}).get("securitySchemes", {}).items():
         if schemes.get(name) != scheme:
@@ -48,14 +48,17 @@ def _operation(old: Schema, new: Schema, sends: Comparison) -> Iterator[str]:
 
 
 def _added_body(body: Schema, document: Schema) -> Iterator[str]:
-    """An operation without a body ignores any body, so clients may be sending one."""
+    """Report a new request body that rejects unknown fields.
+
+    An operation without a body ignores any body, so existing clients may be sending one.
+    """
     for media in body.get("content", {}).values():
         if any(f.get("additionalProperties") is False for f in forms(media["schema"], document)):
             yield "the new request body refuses unknown fields"
 
 
 def _callers(old: Schema, new: Schema) -> Iterator[str]:
-    """Who can no longer call the operation."""
+    """Yield a message for each kind of caller that has lost access to the operation."""
     ways = new.get("security") or [{}]
     for way in old.get("security") or [{}]:
         if not any(now.keys() <= way.keys() for now in ways):
@@ -67,7 +70,7 @@ def _callers(old: Schema, new: Schema) -> Iterator[str]:
 
 
 def _parameters(operation: Schema) -> Schema:
-    """The parameters as the fields of one object."""
+    """Return the operation's parameters as the properties of one object schema."""
     named = {f"{p['in']} parameter {p['name']}": p for p in operation.get("parameters", ())}
     return {
         "type": "object",
@@ -77,7 +80,7 @@ def _parameters(operation: Schema) -> Schema:
 
 
 def _headers(response: Schema) -> Schema:
-    """The headers as the fields of one object."""
+    """Return the response's headers as the properties of one object schema."""
     headers = response.get("headers", {})
     fields = {f"header {name}": header["schema"] for name, header in headers.items()}
     return {"type": "object", "properties": fields}

@@ -1,4 +1,4 @@
-"""Compares two versions of a JSON schema: does a program that was written for the old one still work?"""
+"""Detect breaking changes between two versions of a JSON schema."""
 
 import json
 from collections.abc import Iterator, Mapping
@@ -20,16 +20,20 @@ WORDING = {
     "discriminator",
     "$defs",
 }
-"""Keywords that limit no value. Defaults are compared field by field; constants tell the forms of a union apart."""
+"""Keywords that do not constrain values.
+
+Defaults are compared separately for each field, and the alternatives of a union are distinguished by their constants.
+"""
 STRUCTURE = {"type", "const", "properties", "required", "additionalProperties", "items"}
 
 
 @dataclass(frozen=True, slots=True)
 class Comparison:
-    """Compares schemas of the documents ``old`` and ``new``.
+    """A compatibility check between schemas of the documents ``old`` and ``new``.
 
-    Today's code must take what a program sends, and a program must be able to take what it ``gets``. New fields do not
-    disturb it. New values do, unless the documentation says that they ``may_grow``.
+    By default, the schemas describe data that a client sends, which the new schema must still accept. With ``gets``,
+    they describe data that a client receives: new fields are compatible, but new enum values are compatible only if
+    ``may_grow`` is set.
     """
 
     old: Schema
@@ -40,9 +44,10 @@ class Comparison:
     _fine: set[str] = field(default_factory=set)
 
     def breaks(self, old: Schema, new: Schema, path: str = "") -> list[str]:
-        """What breaks the program, each as a sentence that begins with the ``path`` of the field."""
+        """Return a message for each breaking change, starting with the ``path`` of the field."""
         pair = json.dumps([old, new, self.gets, self.may_grow])
-        if pair in self._open or pair in self._fine:  # it is open if the schema is recursive
+        # A pair that is still being compared means that the schema is recursive.
+        if pair in self._open or pair in self._fine:
             return []
         self._open.add(pair)
         before, after = forms(old, self.old), forms(new, self.new)
@@ -64,7 +69,7 @@ class Comparison:
         return found
 
     def _misfits(self, given: Schema, taken: Schema, path: str) -> list[str]:
-        """Why a value of the form ``given`` may not be one of the form ``taken``."""
+        """Return the reasons why a value that matches ``given`` might not match ``taken``."""
         if "const" in given:
             is_taken = (
                 _name(given) == _name(taken)
@@ -114,7 +119,7 @@ class Comparison:
 
 
 def forms(schema: Schema, document: Schema) -> list[Schema]:
-    """The forms that a value can have, without references and unions. Each value of an enum is one form."""
+    """Expand a schema into a list of alternatives without references or unions. Each enum value is one alternative."""
     rest = {word: value for word, value in schema.items() if word not in WORDING}
     choices = [rest.pop(word) for word in ("anyOf", "oneOf") if word in rest]
     choices += [[part] for part in rest.pop("allOf", ())]
@@ -134,7 +139,7 @@ def forms(schema: Schema, document: Schema) -> list[Schema]:
 
 
 def _both(one: Schema, other: Schema) -> Schema | None:
-    """The form of a value that has the forms ``one`` and ``other``. None if there is no such value."""
+    """Return the intersection of two schemas, or None if no value can match both."""
     both = {**one, **other}
     for word in one.keys() & other.keys():
         first, second = one[word], other[word]
@@ -155,7 +160,7 @@ def _both(one: Schema, other: Schema) -> Schema | None:
 
 
 def _is_within(word: str, limit: Any, other: Any) -> bool:
-    """Whether ``limit`` is at least as strict as ``other``, for the keyword ``word``."""
+    """Check whether ``limit`` is at least as strict as ``other`` for the schema keyword ``word``."""
     if word.startswith(("max", "exclusiveMax")):
         return bool(limit <= other)
     if word.startswith(("min", "exclusiveMin")):

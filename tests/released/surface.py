@@ -1,7 +1,7 @@
-"""What people and deployments give to the suite: options and arguments of commands, settings, variables.
+"""The operator-facing interface: command-line options and arguments, settings and environment variables.
 
-Each command or file that takes some is described like a request body: its fields with their types, limits and defaults. A
-field without a default is required.
+Each command or configuration file is described like a request body, as fields with types, limits and defaults. A field
+without a default is required.
 """
 
 import re
@@ -26,20 +26,20 @@ RELEASES: dict[str, dict[str, Any]] = {
     file.parent.name: yaml.safe_load(file.read_text(encoding="utf-8"))
     for file in FOLDER.glob("*/interface.yaml")
 }
-"""What each released commit gave people, programs and deployments to rely on."""
+"""The recorded public interface of each released commit."""
 
 Fields = dict[str, dict[str, Any]]
 
 TYPES = {int: "integer", float: "number", bool: "boolean"}
 VARIABLE = re.compile(r"(?=\$\{([A-Z_]+):?([-?])((?:[^{}]|\{[^{}]*\})*)\})")
-"""Finds also a variable in the default of another one."""
+"""Matches ``${NAME:-default}`` and ``${NAME:?error}``. The lookahead also finds variables nested in a default."""
 
 PASSED_ON = re.compile(r"^ +([A-Z_]+):$|args: .*\b([A-Z_]+)\]", re.MULTILINE)
 WORDING = ("title", "description", "format", "writeOnly")
 
 
 def surface_breaks(old: Mapping[str, Fields], new: Mapping[str, Fields]) -> Iterator[str]:
-    """What of ``old`` does not work any more, one sentence each."""
+    """Yield a message for each breaking change from ``old`` to ``new``."""
     for name, fields in old.items():
         if name in new:
             found = Comparison({}, {}).breaks(_body(fields), _body(new[name]))
@@ -54,7 +54,7 @@ def _body(fields: Fields) -> Schema:
 
 
 def surface() -> dict[str, Fields]:
-    """The fields that today's commands and files take, by the name of the command or file."""
+    """Return the fields that each current command and configuration file accepts, keyed by its name."""
     services = sorted(file.parent.name for file in ROOT.glob("services/*/__main__.py"))
     return {
         **dict(_commands(typer.main.get_command(app), "gongyue")),
@@ -66,7 +66,7 @@ def surface() -> dict[str, Fields]:
 
 
 def _commands(command: Any, name: str) -> Iterator[tuple[str, Fields]]:
-    """The options and arguments of ``command`` and of those below it."""
+    """Yield the name and the options and arguments of ``command``, or of each of its subcommands."""
     for word, below in getattr(command, "commands", {}).items():
         yield from _commands(below, f"{name} {word}")
     if not hasattr(command, "commands"):
@@ -100,7 +100,10 @@ def _type(annotation: Any) -> dict[str, Any]:
 
 
 def _service_options() -> Fields:
-    """The options of a service. It runs all parts by default, and there may be more of them."""
+    """Return a service's command-line options.
+
+    The default of ``--parts`` is omitted, because it lists all parts and a release may add more.
+    """
     defaults = vars(options_in([]))
     parts = sorted(defaults.pop("parts").split(","))
     named = {f"--{name}": {"default": default} for name, default in defaults.items()}
@@ -118,7 +121,7 @@ def _settings() -> Iterator[tuple[str, dict[str, Any]]]:
 
 
 def _compose_file() -> Fields:
-    """The variables and the volumes, whose names find the data again."""
+    """Return the variables and volumes of ``docker-compose.yml``. Renaming a volume would orphan its data."""
     file = ROOT / "docker-compose.yml"
     content = yaml.safe_load(file.read_text(encoding="utf-8"))
     mounts = [
@@ -135,7 +138,7 @@ def _compose_file() -> Fields:
 
 
 def _variables(file: Path) -> Fields:
-    """The variables that ``file`` reads. Those that must have a value get it from ``make-env``."""
+    """Return the variables that ``file`` reads. Required variables get their value from ``make-env``."""
     text = file.read_text(encoding="utf-8")
     return {
         **{name or other: {"default": None} for name, other in PASSED_ON.findall(text)},
@@ -147,7 +150,7 @@ def _variables(file: Path) -> Fields:
 
 
 def _plain(default: Any) -> Any:
-    """``default`` as JSON. Sets are sorted."""
+    """Convert a default to a JSON value. Sets become sorted lists."""
     if isinstance(default, SecretStr):
         return default.get_secret_value()
     plain = to_jsonable_python(default)

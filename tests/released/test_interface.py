@@ -1,4 +1,4 @@
-"""Programs, people and deployments that rely on a released commit can rely on today's code."""
+"""Backward compatibility of the API, commands, settings and events with each released commit."""
 
 import hashlib
 import json
@@ -37,7 +37,7 @@ KNOWN = {
     " which was always Chinese.",
     "POST /v1/convention/imports: request.headings does not accept object": "The patterns accept more forms.",
 }
-"""Differences that may stay, each with the reason: a corrected mistake, or a changed pattern that accepts more."""
+"""Allowed differences, each with its reason: a bug fix, or a change that accepts more input."""
 
 _NUMBER = r"[1-9]\d{0,2}(?:-[1-9]\d?)?"
 ACCEPTS_MORE = f"pattern was ^(ch|art|anx)_{_NUMBER}$|^(art|anx)_{_NUMBER}_{_NUMBER}$ and is ^(ch|art|anx)_{_NUMBER}(?:_{_NUMBER})?$"
@@ -47,8 +47,11 @@ _RELEASED_ADDRESS = "contact_email: pattern was ^[A-Za-z0-9_][A-Za-z0-9_%+'-]*("
 """Addresses such as ``r&d@unit.example`` are accepted too."""
 
 _LOST_ERROR = re.compile(r'\w+ /\S+: response 4\d\d( is gone|\.code is never "\w+")')
-"""The releases listed many errors that an operation never sent. An error that it does send cannot be dropped: every test checks
-the responses that it receives against the declarations."""
+"""Matches the removal of a declared 4xx error.
+
+The releases declared many errors that an operation never returned. An error that is really returned cannot be dropped
+unnoticed, because every test validates its responses against the declarations.
+"""
 
 NEVER_SENT_HEADERS = {
     "POST /v1/convention/imports: response 201.header ETag is gone",
@@ -70,7 +73,7 @@ NEVER_SENT_HEADERS = {
 
 
 def is_known(sentence: str) -> bool:
-    """True if this difference may stay."""
+    """Check whether a reported difference is allowed."""
     if _LOST_ERROR.fullmatch(sentence) or sentence in NEVER_SENT_HEADERS:
         return True
     accepts_more = sentence.endswith(ACCEPTS_MORE) or (
@@ -83,7 +86,7 @@ each_release = pytest.mark.parametrize("commit", RELEASES)
 
 
 def check(found: Iterable[str]) -> None:
-    """Fail if ``found`` has differences that may not stay."""
+    """Fail if ``found`` contains a difference that is not allowed."""
     left = [sentence for sentence in found if not is_known(sentence)]
     assert not left, "\n".join(
         [
@@ -136,14 +139,14 @@ def test_released_commands_settings_and_variables_work(commit: str) -> None:
 def test_the_tool_of_the_authority_has_the_released_commands(
     command: str, file: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Each looks for its file. An unknown command does not."""
+    """A missing-file error proves that the command exists, because an unknown command would fail earlier."""
     monkeypatch.chdir(tmp_path)
     answer = CliRunner().invoke(app, ["oversight", *command.split()])
     assert f"No such file or directory: '{file}'" in answer.output
 
 
 def event_breaks(commit: str, folder: Path) -> Iterator[str]:
-    """The events of a release whose frozen schemas in ``folder`` were deleted or edited."""
+    """Yield a message for each released event whose frozen schema in ``folder`` was deleted or edited."""
     for type_, digest in RELEASES[commit]["events"].items():
         file = folder / f"{type_}.json"
         if not file.exists():

@@ -20,7 +20,7 @@ EXPLAINED = {
 
 
 def codes_in(document):
-    """The 4xx codes of each operation, by its id."""
+    """Return the 4xx error codes of each operation, keyed by operation id."""
     return {
         operation["operationId"]: {
             code
@@ -34,7 +34,7 @@ def codes_in(document):
 
 
 def new_codes(documents):
-    """Each code that some release did not list, with those operations."""
+    """Map each error code to the operations that have gained it since a release."""
     found = defaultdict(set)
     for service, document in documents.items():
         today = codes_in(document)

@@ -1,4 +1,4 @@
-"""The comparisons find each kind of break, and let additions pass."""
+"""The compatibility checks detect each kind of breaking change and allow additions."""
 
 import pytest
 import yaml

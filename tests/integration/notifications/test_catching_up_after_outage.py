@@ -1,4 +1,4 @@
-"""Notifications is down for a while, and handles everything afterwards."""
+"""The notifications service processes its event backlog after an outage."""
 
 from collections.abc import Sequence
 from datetime import timedelta
@@ -31,7 +31,7 @@ ADVANCE = "INSERT INTO test_clock (advance) VALUES (:by)"
 async def test_after_an_outage_each_member_has_each_notice_once_and_in_order(
     service: Service, rabbit: RabbitNode
 ) -> None:
-    """500 bulletins are published during the hour. The broker gets every tenth one twice."""
+    """During a one-hour outage, 500 bulletin events are published, every tenth one twice."""
     await fresh_topology(rabbit.url, ["notifications"])
     async with running(service, RabbitBus(rabbit.url)) as app:
         async with app.database.begin() as tx:
@@ -70,7 +70,7 @@ async def test_after_an_outage_each_member_has_each_notice_once_and_in_order(
 
 
 async def _publish(bus: RabbitBus, envelopes: Sequence[Envelope]) -> bool:
-    """Publish these events. False if a queue did not get them, because its service has not bound it yet."""
+    """Publish the events. Return False if the broker did not accept all of them, as when the queue is not bound yet."""
     messages = [Message(e.id, e.type, e.to_json()) for e in envelopes]
     return set(await bus.publish(messages)) == {PublishResult.ACCEPTED}
 

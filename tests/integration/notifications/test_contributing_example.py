@@ -1,4 +1,4 @@
-"""The routes that CONTRIBUTING shows work as they are written, and a route cannot be left open by mistake."""
+"""The example routes in CONTRIBUTING.md work, and a route cannot be left unprotected by mistake."""
 
 import re
 from dataclasses import replace

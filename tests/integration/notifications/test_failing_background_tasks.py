@@ -1,4 +1,4 @@
-"""Background parts that fail: they are started again, and seen from outside."""
+"""Failing background tasks are restarted and reported in ``/metrics`` and ``/readyz``."""
 
 import asyncio
 import re
@@ -31,7 +31,7 @@ END_ALL = "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE d
 
 
 class Postman:
-    """A worker that fails until its letterbox is open."""
+    """A worker that raises an error until ``is_open`` is set."""
 
     def __init__(self) -> None:
         self.is_open, self.is_working, self.has_finished = False, False, False
@@ -55,14 +55,14 @@ def _short_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 async def failures(app: RunningApp) -> Counter[str]:
-    """How often each part has failed, according to ``/metrics``."""
+    """Return the failure count of each background task, from ``/metrics``."""
     exposition = (await app.http.get("/metrics")).text
     found = re.findall(r'^part_failures_total{part="(.+)",service=.+} (.+)$', exposition, re.M)
     return Counter({part: int(float(count)) for part, count in found})
 
 
 async def readiness(app: RunningApp) -> tuple[int, str]:
-    """The status of ``/readyz``, and what it says about the parts."""
+    """Return the status code of ``/readyz`` and the reported state of the background tasks."""
     answer = await app.http.get("/readyz")
     return answer.status_code, answer.json()["services"]["notifications"]["parts"]
 
@@ -90,7 +90,7 @@ async def test_a_part_that_fails_is_started_again_and_seen_but_the_api_stays_in_
 
 
 async def test_a_part_that_fails_for_a_moment_does_not_count_as_failing(service: Service) -> None:
-    """Brokers and databases restart."""
+    """Brief failures are normal when the broker or the database restarts."""
     postman = Postman()
     service = replace(service, workers=[Worker("postman", postman.run)])
     async with running(service, MemoryBus(), parts=WORKER) as app:
@@ -106,7 +106,7 @@ async def test_a_part_that_fails_for_a_moment_does_not_count_as_failing(service:
 async def test_every_part_counts_its_failures_while_the_database_is_away(
     service: Service, postgres: TestPostgres, rabbit: RabbitNode
 ) -> None:
-    """Also those that catch them, because they must keep what they have begun."""
+    """This includes tasks that catch their own errors to preserve work in progress."""
     await fresh_topology(rabbit.url, ["notifications"])
     bus, server = RabbitBus(rabbit.url), Database(postgres.server.url(), zone=ZONE)
     async with running(service, bus, parts=WORKER) as app, AsyncExitStack() as stack:

@@ -56,17 +56,18 @@ async def test_a_service_is_ready_with_the_schema_of_a_later_release_but_not_of_
 
 
 def news(kind: type[Event]) -> Envelope:
-    """An event that the first release does not know."""
+    """Return an envelope for an event type that the first release does not support."""
     return envelope(
         announced(kind), id=new_id("evt"), sequence=1, time=datetime(2026, 3, 10, tzinfo=UTC)
     )
 
 
 async def test_what_the_first_release_settled_without_a_reaction_is_found(office: Office) -> None:
-    """It can have got events of the second one."""
+    """The first release may have received events from the second release and marked them done without handling them."""
     service, database = office.service, office.database
     told, missed = news(ApplicationWaits), [news(ApplicationWaits), news(ApplicationAdvanced)]
-    await hear(database, {}, [news(ApplicationAdvanced)])  # its letter may be deleted already
+    # Not flagged: its e-mail may have been deleted already.
+    await hear(database, {}, [news(ApplicationAdvanced)])
     await office.execute(
         "INSERT INTO letters (id, address, texts, link, settled_at) VALUES ('evt_1', '', '[]', '', clock_timestamp())"
     )

@@ -25,7 +25,7 @@ pytestmark = pytest.mark.slow
 
 NOWHERE = "http://127.0.0.1:9/"
 SLOW_SECONDS = 6
-"""Longer than uvicorn waits for a worker by default."""
+"""A startup delay that exceeds uvicorn's default worker timeout."""
 
 
 @contextmanager
@@ -98,7 +98,7 @@ async def test_four_workers_that_start_slowly_are_kept_and_the_log_says_when_one
 
 
 def counters_in(exposition: str) -> dict[tuple[str, frozenset[tuple[str, str]]], float]:
-    """The counters in an answer of ``/metrics``, also those of histograms, by name and labels."""
+    """Parse the counter and histogram samples of a ``/metrics`` response, keyed by name and labels."""
     return {
         (sample.name, frozenset(sample.labels.items())): sample.value
         for metric in text_string_to_metric_families(exposition)
@@ -131,7 +131,8 @@ async def test_workers_count_together_and_no_counter_goes_down_when_one_is_repla
         await eventually(has_two_workers)
         seen = counters_in(await scraped())
         for round in range(1, 4):
-            for worker in process.workers:  # the other one answers, to requests and to Prometheus
+            # The other worker serves both the requests and the scrape.
+            for worker in process.workers:
                 with paused(worker):
                     for path in ("/v1/event-types", "/v1/inbox") * 10:
                         await http.get(path)
@@ -148,7 +149,8 @@ async def test_workers_count_together_and_no_counter_goes_down_when_one_is_repla
                 if name == "http_request_seconds_count" and "/v1/" in dict(labels)["route"]
             }
             assert sent == {"200": 20 * round, "401": 20 * round}
-            # uvicorn asks the workers whether they live as soon as they go on. If one dies before its answer, it waits long.
+            # Let uvicorn's pending health check finish. If a worker dies before it responds, uvicorn waits for the full
+            # timeout.
             await asyncio.sleep(0.2)
             os.kill(process.workers[0], signal.SIGKILL)
             await eventually(has_two_workers, within=SILENT_SECONDS + 60)

@@ -1,4 +1,4 @@
-"""The roster is the same for every order in which the register's changes arrive."""
+"""The roster (the local copy of the member register) does not depend on the order in which changes arrive."""
 
 import json
 import random
@@ -40,7 +40,7 @@ HISTORY = (roster_periods, roster_particulars, roster_mandates)
 
 
 def rebuilt(change: RegisterChange) -> Watermark:
-    """The roster is rebuilt. Until then it answers with its state after ``change``."""
+    """Return the watermark of a roster that is being rebuilt and meanwhile serves its state as of ``change``."""
     return Watermark(change.register_version, change.register_head, is_whole=False, is_rebuilt=True)
 
 
@@ -212,7 +212,7 @@ async def test_the_roster_records_the_day_of_accession(pair: tuple[Database, Dat
 async def test_a_corrected_day_of_accession_opens_no_second_membership(
     pair: tuple[Database, Database],
 ) -> None:
-    """Whether the correction arrives with the accession or later."""
+    """The correction may arrive in the same batch as the accession, or later."""
     register = MadeUpRegister(START)
     unit = register.accede()
     register.correct(unit, date(2005, 3, 9))
@@ -283,7 +283,9 @@ async def _requests(office: Office) -> list[tuple[int, str, str]]:
 
 
 async def _age(office: Office, *, seconds: int) -> None:
-    """Move the stored times into the past. They are machine time, which the test clock does not change."""
+    """Backdate the arrival and replay request timestamps. They use the real clock, which the test clock does not
+    affect.
+    """
     async with office.database.begin() as tx:
         for column in ("roster_arrivals SET received_at", "incoming_aggregates SET asked_at"):
             await tx.run(

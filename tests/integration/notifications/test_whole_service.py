@@ -34,7 +34,6 @@ async def all_parts(service: Service) -> AsyncIterator[Running]:
 
 
 async def test_from_an_accession_to_an_acknowledgement(all_parts: Running) -> None:
-    """A unit accedes, the secretary issues a circular, and the unit acknowledges it."""
     app, register = all_parts.app, all_parts.register
     unit = register.accede()
     register.appoint(unit, Subject(ISSUER, "clerk"), Scope.CIRCULARS)
@@ -62,7 +61,7 @@ async def test_from_an_accession_to_an_acknowledgement(all_parts: Running) -> No
 
 @pytest.mark.slow
 async def test_circular_is_issued_on_time_by_another_process(service: Service) -> None:
-    """One process answers requests, another runs the timers. They share only the database."""
+    """One process serves requests and another runs the timers. They share only the database."""
     background = ALL_PARTS - {Part.API}
     async with (
         running(service, MemoryBus(), parts={Part.API}) as app,
@@ -122,7 +121,10 @@ async def test_every_operation_is_documented(all_parts: Running) -> None:
 
 
 def _bodies(operation: dict[str, Any]) -> list[str]:
-    """The names of the schemas of its JSON bodies, except for files. The schema of an optional body also allows null."""
+    """Return the schema names of the operation's JSON request and success bodies, excluding files.
+
+    An optional body's schema is a union with null, so its first alternative is used.
+    """
     answers = [a for status, a in operation["responses"].items() if status.startswith("2")]
     contents = [body.get("content", {}) for body in [operation.get("requestBody", {}), *answers]]
     schemas = [

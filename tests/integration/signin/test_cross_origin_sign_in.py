@@ -1,4 +1,4 @@
-"""Pages of other origins sign people in by e-mail: who gets a code, and how long it can be renewed."""
+"""E-mail sign-in for front ends on other origins: allowed redirect URIs, token refresh and sign-out."""
 
 from collections.abc import AsyncIterator
 from pathlib import Path
@@ -24,13 +24,16 @@ from tests.support.other_page import PORTAL, authorize, claims_in, for_code, for
 pytestmark = pytest.mark.slow
 
 ZHAO = "system-admin@unit.example"
-"""It begins like the name of a system."""
+"""An e-mail address with the same prefix as a system's client id."""
 
 REFUSED = {"error": "invalid_grant"}
 
 
 class Visit:
-    """A browser at a provider that allows ``PORTAL``. The page's own requests have no cookies."""
+    """A browser session with an identity provider that allows the origin ``PORTAL``.
+
+    ``browser`` sends cookies. ``page`` makes the front end's own requests, without cookies.
+    """
 
     def __init__(self, key_file: Path, mails: Mailbox) -> None:
         self.key_file, self._mails = key_file, mails
@@ -217,7 +220,7 @@ def test_nothing_is_kept_as_ended_for_longer_than_a_session_lasts() -> None:
 
 
 async def test_a_second_window_leaves_the_time_of_the_sign_in_as_it_is(visit: Visit) -> None:
-    """Libraries refuse a renewed ID token with another ``auth_time``."""
+    """Client libraries reject a refreshed ID token whose ``auth_time`` has changed."""
     signer = Signer(visit.key_file, issuer=SUITE.issuer)
     session = signer.proof(ZHAO, SESSION_SECONDS - 300)
     visit.browser.cookies.set(SESSION, session)

@@ -1,4 +1,7 @@
-"""Printed codes and new phones while other servers fail, over HTTP. ``tests/e2e/pages/test_officers.py`` has the whole story."""
+"""Recovery codes and authenticator replacement over HTTP, while the API or the mail server is failing.
+
+``tests/e2e/pages/test_officers.py`` covers the complete flow.
+"""
 
 import json
 import re
@@ -39,7 +42,10 @@ ENTRY = {
 
 
 class Office(Installation):
-    """``told``: what the API has taken. While it ``is_full``, it only reads."""
+    """An identity provider with a mock membership API.
+
+    ``told`` lists the 2FA changes that the API has recorded. While ``is_full`` is set, the API rejects writes.
+    """
 
     is_full = False
 

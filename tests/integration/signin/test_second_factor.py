@@ -1,4 +1,4 @@
-"""Officers sign in with a code by e-mail and a number from an authenticator app, over HTTP."""
+"""Two-factor sign-in for officers over HTTP: an e-mailed code, then a TOTP code."""
 
 import re
 import time
@@ -29,7 +29,7 @@ WRONG = "12345"
 
 
 class Installation:
-    """A provider with a mail server. ``start``: again, with other settings."""
+    """An identity provider with a mail server. ``start`` restarts it, optionally with changed settings."""
 
     def __init__(self, key_file: Path, mails: Mailbox) -> None:
         self.key_file = key_file
@@ -63,7 +63,7 @@ class Browser:
         return answer
 
     async def type_code(self, address: str = LI) -> httpx.Response:
-        """Prove the address."""
+        """Request a sign-in code by e-mail and submit it."""
         await self.send("POST", address=address)
         return await self.send("POST", code=str(self._at.mails.to(address)[-1]["Subject"])[:9])
 
@@ -71,7 +71,7 @@ class Browser:
         return await self.send("POST", number=number)
 
     async def roles(self, answer: httpx.Response) -> list[str] | None:
-        """The roles in the access token for a sign-in that has succeeded. None if it has not."""
+        """Return the roles in the access token of a successful sign-in, or None if the sign-in failed."""
         code = parse_qs(urlsplit(answer.headers.get("location", "")).query).get("code")
         if not code:
             return None
@@ -81,7 +81,7 @@ class Browser:
 
 
 def app_with(page: httpx.Response) -> TOTP:
-    """An app with the secret that the page shows."""
+    """Return a TOTP generator for the secret that the enrollment page shows."""
     (secret,) = re.findall("<code>([A-Z2-7]{32})</code>", page.text)
     assert f"secret={secret}" in page.text
     assert "<svg" in page.text
@@ -99,7 +99,10 @@ async def office(tmp_path: Path) -> AsyncIterator[Installation]:
 
 
 async def set_up(office: Installation) -> tuple[Browser, TOTP, float]:
-    """An officer signs in for the first time, with the number of the returned instant."""
+    """Sign an officer in for the first time and enroll an authenticator.
+
+    Return the browser, the TOTP generator and the time of the code that was used.
+    """
     browser, now = office.browser(), time.time()
     phone = app_with(await browser.type_code())
     assert await browser.roles(await browser.type_number(phone.at(now))) == ["secretary"]

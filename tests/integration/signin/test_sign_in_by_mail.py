@@ -1,4 +1,6 @@
-"""Sign-in by e-mail in a deployment: the provider is a container of its own, which the hub reaches through the gateway."""
+"""Sign-in by e-mail in a deployment: the provider is a container of its own, which the hub reaches through the
+gateway.
+"""
 
 from pathlib import Path
 
@@ -31,7 +33,7 @@ SUITE = SuiteSettings(
     jwks_url="http://issuer/keys",
 )
 NO_API = httpx.MockTransport(lambda _: httpx.Response(503))
-"""Codes also arrive while the API is away."""
+"""A transport that simulates an API outage. Sign-in codes must be sent even then."""
 
 
 def mail(url: str) -> NotificationsSettings:
@@ -43,7 +45,7 @@ async def no_mandates(_: Request) -> Response:
 
 
 def seen_from_outside(provider: Starlette) -> httpx.ASGITransport:
-    """The gateway. The hub reaches it only by its name inside."""
+    """Return a transport that simulates the gateway. The hub can reach the gateway only by its internal host name."""
     api = Starlette(routes=[*provider.routes, Route("/v1/mandates", no_mandates)])
     inside = Starlette(routes=[Host("gateway", api)])
     hub = create_hub([membership(MembershipSettings(), SUITE)], httpx.ASGITransport(inside))
@@ -61,7 +63,8 @@ async def test_an_officer_signs_in_behind_the_gateway(tmp_path: Path) -> None:
             assert form.path == "/issuer/authorize"
             assert "@" not in str((await visitor.post(form, data={"address": LI})).url)
             (email,) = mails.to(LI)
-            assert email["Message-ID"].endswith("@gongyue.association.cn>")  # Gmail wants one
+            # Gmail requires a Message-ID.
+            assert email["Message-ID"].endswith("@gongyue.association.cn>")
             code = str(email["Subject"])[:9]
             page = await visitor.post(form, data={"code": code})
             assert page.url.path == "/livez"

@@ -1,4 +1,4 @@
-"""What ordinary OpenID Connect libraries expect: RS256, their own redirect URI, UserInfo, and standard errors."""
+"""Compatibility with standard OpenID Connect libraries: RS256, custom redirect URIs, UserInfo and standard errors."""
 
 import asyncio
 import json
@@ -30,7 +30,7 @@ CALLBACK = f"{APPLICATION}/api/auth/callback/gongyue"
 
 
 async def algorithm_of(visit: Visit, tokens: dict, client: str) -> str:
-    """Verify an ID token with the published keys."""
+    """Verify the ID token against the published keys and return its signing algorithm."""
     keys = jwt.PyJWKSet.from_dict((await visit.page.get("/issuer/jwks.json")).json())
     key = keys[jwt.get_unverified_header(tokens["id_token"])["kid"]]
     assert jwt.decode(tokens["id_token"], key, [key.algorithm_name], audience=client)["sub"] == ZHAO
@@ -99,7 +99,7 @@ async def test_a_form_of_another_site_signs_out(visit: Visit) -> None:
 async def test_the_token_endpoint_names_the_scope_and_unknown_grant_types(visit: Visit) -> None:
     form = for_code(await visit.type_code(ZHAO, scope="openid profile email"))
     assert await visit.tokens({"grant_type": "password"}) == {"error": "unsupported_grant_type"}
-    del form["grant_type"]  # as released
+    del form["grant_type"]  # optional, for compatibility with released clients
     assert (await visit.tokens(form))["scope"] == "openid"
 
 

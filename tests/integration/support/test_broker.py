@@ -53,7 +53,7 @@ async def take(url: str, queue: str) -> bytes | None:
 
 
 def with_descendants(pids: list[int]) -> set[int]:
-    """``pids`` and the running processes that descend from them."""
+    """Return ``pids`` and all their descendant processes."""
     parents = {}
     for stat in Path("/proc").glob("[0-9]*/stat"):
         try:
@@ -68,7 +68,7 @@ def with_descendants(pids: list[int]) -> set[int]:
 
 
 def running(pids: set[int]) -> set[int]:
-    """Those of ``pids`` that still run. Zombies are left out."""
+    """Return the ``pids`` that are still running, excluding zombies."""
     alive = set()
     for pid in pids:
         try:

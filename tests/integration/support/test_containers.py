@@ -1,4 +1,4 @@
-"""The stand-in for ``docker compose`` behaves as Compose does, where the project relies on it."""
+"""The ``docker compose`` emulator matches Compose in the behavior that the project relies on."""
 
 import asyncio
 import json

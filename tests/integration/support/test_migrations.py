@@ -18,7 +18,8 @@ def test_first_revision_creates_the_declared_tables(tmp_path: Path, postgres: Te
     service = replace(notifications(), migrations=tmp_path)
     revision = next_revision(service, postgres.clone("empty", lambda _url: None))
     assert "create_table('notices'" in revision
-    assert "create_table('incoming_events'" not in revision  # one line creates the common tables
+    # The tables that all services share are created by a single call.
+    assert "create_table('incoming_events'" not in revision
 
     (tmp_path / "versions").mkdir()
     (tmp_path / "versions" / "0001_first.py").write_text(revision)

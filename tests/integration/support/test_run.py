@@ -1,4 +1,4 @@
-"""The test run itself: its workers, what it may skip, and what it reads."""
+"""The pytest setup: the number of workers, allowed skips, and paths that must stay inside the project."""
 
 import re
 import subprocess

@@ -33,7 +33,7 @@ MEMBER = f"mem_{'1' * 32}"
 
 
 def a_proposal(member_id: str | None = MEMBER) -> Proposal:
-    """A proposal to replace Art. 3, of a member or of the organ."""
+    """Return a proposal to replace Art. 3, submitted by a member or, if ``member_id`` is None, by the organ."""
     draft = Draft(
         (ReplaceProvision("art_3", wording("另行施行。")),),
         (),
@@ -55,7 +55,7 @@ def a_proposal(member_id: str | None = MEMBER) -> Proposal:
 def an_open_ballot(
     units: int = 4, member_id: str | None = MEMBER, digest: str = "d" * 64
 ) -> Proposal:
-    """A proposal whose ballot is open, with ``units`` on its roll."""
+    """Return a proposal with an open ballot and ``units`` eligible voters."""
     proposal = a_proposal(member_id)
     if member_id is not None:
         proposal.call(REFERENCE_RULEBOOK, NOW, ZONE)
@@ -82,17 +82,17 @@ class CountedBallot(NamedTuple):
 
 
 def unit(number: int) -> str:
-    """The id of a unit."""
+    """Return the member id of the test unit with this number."""
     return f"mem_{number:032x}"
 
 
 def a_counted_ballot(
     units: int, votes: Sequence[tuple[int, Choice]], salt: int = 0
 ) -> CountedBallot:
-    """A counted ballot with ``units`` on its roll.
+    """Return a closed and counted ballot with ``units`` eligible voters.
 
-    ``votes``: the number and the choice of the unit for each vote, in order. There is one vote in each second. ``salt``: the
-    salt of the first vote. Each further vote has the next higher salt.
+    ``votes`` lists (unit number, choice) pairs, cast one second apart. ``salt`` is the salt of the first vote, and is
+    incremented for each later vote.
     """
     roll = [unit(n) for n in range(units)]
     ballot = an_open_ballot(units, digest=roll_digest(roll))
@@ -127,5 +127,5 @@ def a_counted_ballot(
 
 
 def recounted(record: dict[str, Any], **evidence: Any) -> Verdict:
-    """The verdict of ``gongyue verify`` on ``record``, saved as JSON by another program."""
+    """Serialize ``record`` to JSON, as another program would, and return the verdict of ``gongyue verify`` on it."""
     return verify(read(json.dumps(record).encode()), **evidence)

@@ -1,4 +1,4 @@
-"""Short codes in the forms that real ones have. All of them are invented."""
+"""Short, fictional codes of conduct in the numbering styles that real ones use."""
 
 DECIMALS = """\
 Code of the Ferry Operators
@@ -280,4 +280,7 @@ CODES = {
     "no spaces": (NO_SPACES, 0, "ch_1 art_1 _1 _2 art_2 anx_1"),
     "numbers anew in each chapter": (ANEW, 0, "art_1 _1 _2 art_2 _1"),
 }
-"""For each form: the text, how many lines somebody must decide, and the ids. That of an item lacks its article."""
+"""Test cases by numbering style: the text, the number of lines that need manual review, and the expected provision ids.
+
+Item ids omit their article's prefix.
+"""

@@ -38,7 +38,7 @@ def a_text() -> ConventionText:
 
 
 def published(text: ConventionText) -> str:
-    """``text`` as a page: English first, one provision on each line."""
+    """Render ``text`` as a published page: English first, one provision per line."""
     return "\n\n".join(
         "\n".join(
             f"{text.label(p, language)} {p.texts[language]}"

@@ -53,7 +53,7 @@ def an_entry(
 
 
 def an_act(action: Action, payload: ActionInput = NOTHING, by: str | None = None) -> Act[Any]:
-    """An action requested at ``NOW``, by a unit or by an officer who had no part in the matter."""
+    """Return an action requested at ``NOW`` by a unit, or by an officer who is not involved in the matter."""
     return Act(action, payload, NOW, TODAY, DECIDER, by)
 
 
@@ -64,7 +64,6 @@ def a_deadline(rule: str, days: int, **changes: Any) -> Deadline:
 
 
 def an_allegation(number: int = 1, provision: str = "art_13") -> Allegation:
-    """An allegation."""
     return Allegation(number, provision, 1, TODAY, TODAY, "未经许可使用数据。")
 
 

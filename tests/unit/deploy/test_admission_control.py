@@ -1,4 +1,4 @@
-"""The door of one process, in front of an app that notes what it gets."""
+"""The admission control middleware: rate limits, request body limits and concurrency slots."""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -18,7 +18,7 @@ LONG = 3600
 
 
 class Office:
-    """``got``: the sizes of the bodies that have arrived whole."""
+    """An ASGI app that records the size of each complete request body in ``got``."""
 
     def __init__(self) -> None:
         self.got: list[int] = []

@@ -1,4 +1,4 @@
-"""``gongyue verify`` with a proof of the public log: known trees and keys, and every kind of damage."""
+"""``gongyue verify`` with inclusion proofs of the public log: known test vectors and corrupted proofs."""
 
 import base64
 from codecs import BOM_UTF8
@@ -32,10 +32,10 @@ KNOWN_PATHS = {
         "bc1a0643b12e4d2d7c77918f44e0f4f79a838b6cf9ec5b5c283e1f4d88599e6b",
     ),
 }
-"""Paths in the test tree of Certificate Transparency, by index and size."""
+"""Inclusion paths in the Certificate Transparency test tree, keyed by (index, tree size)."""
 
 KNOWN_KEY = "PeterNeumann+c74f20a3+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW"
-"""The example of the Go package ``note``, which defined the form."""
+"""The example key of the Go package ``note``, which defines the key format."""
 
 ORIGIN, WITNESS_NAME = "log.example/v1/log/1", "witness.example"
 THING = b'{"id":"ntc_1"}'
@@ -44,7 +44,7 @@ SIGNED_AT = 1_800_000_000
 
 
 class Signer:
-    """A log or a witness."""
+    """A signing key of a log or a witness."""
 
     def __init__(self, name: str, kind: int, seed: int) -> None:
         self._private = Ed25519PrivateKey.from_private_bytes(bytes([seed]) * 32)
@@ -69,7 +69,7 @@ def text_of(encoded: bytes) -> str:
 
 
 def a_proof(name: str = sha256(NAME.encode()).hexdigest(), *signers: Signer) -> str:
-    """The proof of the first of two entries."""
+    """Return an inclusion proof for the first entry of a two-entry log."""
     entry = f"{name} {sha256(THING).hexdigest()}".encode()
     other = sha256(b"\0other").digest()
     root = sha256(b"\1" + sha256(b"\0" + entry).digest() + other).digest()

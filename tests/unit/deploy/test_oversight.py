@@ -34,7 +34,7 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 def association(folder: Path) -> Sealer:
-    """Make the authority's key. Returns the association's sealer with the public key."""
+    """Generate the authority's key pair, and return the association's ``Sealer`` for its public key."""
     name, _, public_key = gongyue("keys", "authority.pem").strip().partition("=")
     assert name == "CASES_AUTHORITY_KEY"
     assert (folder / "authority.pem").stat().st_mode & 0o777 == 0o600

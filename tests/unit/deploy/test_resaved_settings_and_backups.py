@@ -1,4 +1,4 @@
-"""Settings that Notepad has saved, and backups that were packed again."""
+"""Settings files saved by Windows Notepad, and backup archives that were unzipped and zipped again."""
 
 import subprocess
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""What the installer makes of answers, settings and the names of backups."""
+"""The small-server installer: input parsing, settings files, backup retention and warnings to operators."""
 
 import socket
 import subprocess

@@ -1,4 +1,4 @@
-"""What a witness answers is read in every spelling that HTTP allows."""
+"""Parsing the HTTP responses of witnesses, including variations that HTTP allows."""
 
 import asyncio
 from pathlib import Path

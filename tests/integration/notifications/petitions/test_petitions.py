@@ -1,4 +1,4 @@
-"""Members state wishes and demands, and see what the organ does with them (Art. 19)."""
+"""Members submit petitions and track how the organ handles them (Art. 19)."""
 
 import asyncio
 from datetime import timedelta
@@ -32,7 +32,7 @@ async def merge(office: Office, unit: str, successor: str) -> None:
 
 
 async def test_petitions_are_forwarded_together_and_answered(office: Office) -> None:
-    """Each member sees the steps of its own petition, and gets a notice of each."""
+    """Each member sees only the steps of its own petition."""
     units = [await office.member() for _ in range(2)]
     body = {"title": "请统一备案接口", "text": "各地接口不一。"}
     first, second = [

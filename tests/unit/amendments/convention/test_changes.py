@@ -25,12 +25,11 @@ BASE = Base(1, a_text(), REFERENCE_RULEBOOK)
 
 
 def a_draft(*changes: Change, rules: tuple[SetRule, ...] = ()) -> Draft:
-    """A draft with these changes."""
     return Draft(changes, rules, wording("修改公约"), wording("理由"))
 
 
 def ids_after(*changes: Change) -> list[str]:
-    """The ids of the text after the changes."""
+    """Return the provision ids of the sample text after applying the changes."""
     return [provision.id for provision in apply(a_text(), changes).provisions]
 
 

@@ -1,4 +1,4 @@
-"""The old and new words in the notice of a version."""
+"""Excerpts of the old and new wording in the notice about a new convention version."""
 
 from services.amendments.convention.domain.excerpts import MOST_CHARACTERS, Excerpt, excerpt
 from services.amendments.convention.domain.headings import ProvisionKind

@@ -27,7 +27,7 @@ PATTERNS = [*(p for of in REFERENCE_HEADINGS.values() for p in of.values()), *OT
 
 
 def read(line: str, *patterns: str) -> list[tuple[Number, str]]:
-    """The ways to read a line as a number and its text."""
+    """Return each possible parse of a line as (number, remaining text)."""
     return [(label.number, label.rest) for label in labels_of(line, patterns)]
 
 

@@ -1,4 +1,4 @@
-"""What people read of rules that the organ changes, and from when on these can apply."""
+"""How changes to house rules (set by the organ without a ballot) are displayed, and when they can take effect."""
 
 from dataclasses import replace
 from datetime import date

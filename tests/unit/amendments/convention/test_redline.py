@@ -18,7 +18,7 @@ words = st.text("三分之二以上或和 ，abc-'9é.  \u3000", max_size=40) | 
 
 
 def marked(opcodes: list[Opcode]) -> str:
-    """The steps in one line."""
+    """Render diff opcodes as one line, with ``[-deleted-]`` and ``{+inserted+}`` markers."""
     return "".join(
         o.new_text
         if o.kind == "equal"

@@ -78,7 +78,9 @@ def test_an_article_and_all_rules_based_on_it_must_change_together() -> None:
 
 
 def test_every_term_that_protects_units_can_be_shortened_only_to_a_limit() -> None:
-    """Art. 30. A month counts as 30 days. The reference rulebook respects the limits, and only the organ has them."""
+    """A month counts as 30 days. The minimums bind only the organ, and the reference rulebook satisfies them
+    (Art. 30).
+    """
     for key, days in SHORTEST_DAYS.items():
         entry = REFERENCE_RULEBOOK.entries[key]
         assert (entry.given_by, REFERENCE_RULEBOOK.term(key)) == ("house", entry.value)

@@ -1,4 +1,4 @@
-"""A proposal before its submission: whose it is, and how it is fitted to the text (Art. 27, 29)."""
+"""Draft proposals: who owns them, and how they are normalized against the current text (Art. 27, 29)."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""The list of initiating units: how it is read, what a new one keeps, and who hears of it (Art. 26)."""
+"""The list of founding units: parsing it, replacing it, and notifying the signatories (Art. 26)."""
 
 from dataclasses import replace
 

@@ -1,4 +1,4 @@
-"""Days off are read as people write them, and move running last days, but never back."""
+"""Parsing holiday announcements, and postponing open deadlines that fall on a holiday. Deadlines never move earlier."""
 
 from datetime import date
 

@@ -1,4 +1,4 @@
-"""What a caller can do with a proposal depends on what the person and the unit did before."""
+"""A caller's allowed actions on a proposal depend on the earlier involvement of the person and the unit."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Changes without a ballot: what is a misprint, which count a meeting needs, and what its record proves (Art. 27)."""
+"""Changes without a ballot: misprint corrections, resolutions of a meeting, and their public record (Art. 27)."""
 
 import json
 from dataclasses import replace

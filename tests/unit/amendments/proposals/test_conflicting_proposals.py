@@ -1,4 +1,4 @@
-"""What can be joined, what collides, and who waits for whom (Art. 27)."""
+"""Concurrent proposals: which changes merge, which conflict, and which proposal takes precedence (Art. 27)."""
 
 from dataclasses import replace
 from datetime import timedelta

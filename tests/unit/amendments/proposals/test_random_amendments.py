@@ -1,6 +1,7 @@
-"""Random amendments, promulgated in any order: the text that the members adopted, or a collision that was shown before the vote.
+"""Random amendments, published in any order, produce the adopted text unless a conflict was reported before the vote.
 
-``Wish`` and ``expected`` say what is right. They know each paragraph by its place, and use no code of the service.
+``IntendedChange`` and ``expected`` are the reference model. They identify paragraphs by position and use none of the
+service's code.
 """
 
 from dataclasses import dataclass, field
@@ -31,7 +32,7 @@ ARTICLES, PARAGRAPHS = (1, 2, 3), 4
 NEW, CHANGED = "新", "改"
 
 Spot = tuple[int, int]
-"""An article and one of its paragraphs."""
+"""A paragraph's position: (article number, paragraph index)."""
 
 
 def words(random: Random) -> str:
@@ -43,7 +44,12 @@ OLD = {(a, n): words(Random(a * 10 + n)) for a in ARTICLES for n in range(PARAGR
 
 @dataclass
 class Wish:
-    """``rewritten``: None strikes the paragraph out. ``added``: before that paragraph. ``items``, ``articles``: new, by article."""
+    """The reference model of one amendment.
+
+    ``rewritten`` maps a position to its new text, or to None to delete the paragraph. ``added`` inserts a paragraph
+    before a position. ``items`` and ``articles`` hold new items and articles, keyed by the number of the existing
+    article.
+    """
 
     rewritten: dict[Spot, str | None] = field(default_factory=dict)
     added: dict[Spot, str] = field(default_factory=dict)
@@ -70,7 +76,7 @@ def a_wish(random: Random) -> Wish:
             spot, new = (article, random.randrange(PARAGRAPHS)), NEW + words(random)
             if kind == "r":
                 wish.rewritten[spot] = OLD[spot] + CHANGED + new[-2:]
-            elif kind == "s":  # one paragraph stays, since no article is empty
+            elif kind == "s":  # never delete paragraph 2, because an article cannot be empty
                 wish.rewritten[article, random.choice((0, 1, 3))] = None
             elif kind == "a":
                 wish.added[article, random.randint(0, PARAGRAPHS)] = new
@@ -111,7 +117,7 @@ def found_in(text: ConventionText) -> list[str]:
 
 
 def settled(lines: list[str]) -> list[str]:
-    """Nobody has voted on the order of what several amendments add at one place."""
+    """Sort each run of new lines, because the order of several insertions at one position is unspecified."""
     runs = groupby(lines, key=lambda line: line.startswith(NEW))
     return [line for is_new, run in runs for line in (sorted(run) if is_new else run)]
 

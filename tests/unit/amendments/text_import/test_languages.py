@@ -1,4 +1,4 @@
-"""A translation is separated from the Chinese text, wherever it stands on the page."""
+"""A translation is separated from the Chinese text, wherever it appears on the page."""
 
 import pytest
 

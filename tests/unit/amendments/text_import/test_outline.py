@@ -1,4 +1,6 @@
-"""Codes of all forms can be entered: the reader proposes marks, and somebody decides where it guesses."""
+"""Importing codes of conduct in any numbering style: the parser proposes line marks and flags its guesses for
+review.
+"""
 
 import re
 
@@ -24,7 +26,7 @@ def title_of(page: str) -> Wording:
 
 
 def checked(page: str) -> tuple[str, dict[int, str]]:
-    """The marked page, and what is wrong in which line."""
+    """Parse the page, and return it with line marks, together with the error codes by line number."""
     try:
         return read_published_text(page, title_of(page)).marked, {}
     except PublishedTextUnreadable as refusal:
@@ -32,17 +34,17 @@ def checked(page: str) -> tuple[str, dict[int, str]]:
 
 
 def entered(page: str) -> PublishedText:
-    """The text, after somebody has agreed with all guesses."""
+    """Parse the page, accepting all of the parser's guesses."""
     return read_published_text(re.sub(r"(?m)^\? ", "", checked(page)[0]), title_of(page))
 
 
 def printed(text: ConventionText) -> list[str]:
-    """The printed numbers."""
+    """Return the label of each provision, as printed in the binding language."""
     return [text.label(provision, text.binding) for provision in text.provisions]
 
 
 def letters(text: str) -> list[str]:
-    """The letters and digits, without marks and ids."""
+    """Return the letters and digits of the text, without line marks and ids."""
     return re.findall(r"\w", re.sub(r"\{[\w-]+\}", "", text).casefold())
 
 
@@ -79,7 +81,7 @@ def test_articles_can_be_inserted_into_a_text_with_a_preamble_and_chapters() -> 
 
 
 def test_a_wrong_guess_is_corrected_by_its_mark() -> None:
-    """Here the number 4 is left out on purpose, and the last line is no part of the code."""
+    """In this text, number 4 is skipped on purpose, and the last line is not part of the code."""
     marked, doubts = checked(codes.LETTERS_THAT_RUN_ON + "Our office is open on Mondays.")
     assert doubts == {6: MISSING}
     assert checked(marked) == (marked, {6: UNDECIDED})
@@ -117,7 +119,7 @@ MARKS = ["", "", "", "", "", "", "", "\n", "\n", "# ", "## ", "+ ", "#+ ", "// "
 
 @st.composite
 def pages(draw: st.DrawFn) -> str:
-    """Pages with any numbers in any order. Each line has a word of its own."""
+    """Generate pages with arbitrary numbering in any order. Each line contains a unique word."""
     language = draw(st.sampled_from(["zh", "en"]))
     line = st.tuples(
         st.sampled_from(MARKS),

@@ -1,4 +1,4 @@
-"""Published pages of other industries, as people save them."""
+"""Importing other industries' codes of conduct, as saved from their web pages."""
 
 import pytest
 
@@ -67,7 +67,7 @@ def wordings(read: PublishedText) -> dict[str, str | None]:
 
 
 def test_an_english_code_with_parts_letters_titles_contents_and_a_signature_is_read() -> None:
-    """It is binding in English, and has no Chinese text."""
+    """The English text is binding, because there is no Chinese text."""
     read = read_published_text(ENGLISH, {"en": "Code of Conduct"})
     assert wordings(read) == {
         "ch_1": "GENERAL",
@@ -109,7 +109,7 @@ def test_a_chinese_text_with_parts_chapters_and_a_signature_is_read() -> None:
 
 
 def faults(page: str, **titles: str) -> dict[str, str]:
-    """The reason for each line that is refused."""
+    """Parse a page that must be rejected, and return the error codes keyed by the text of the line."""
     with pytest.raises(PublishedTextUnreadable) as refusal:
         read_published_text(page, {"zh": titles.get("zh"), "en": titles.get("en")})
     lines = page.split("\n")
@@ -138,7 +138,7 @@ def test_a_chinese_text_is_not_left_out_in_silence_because_its_title_is_missing(
 
 
 def test_an_english_text_is_not_taken_for_a_chinese_one() -> None:
-    """The title says which one is binding."""
+    """The language of the title determines the binding language."""
     assert "no chapter or article in Chinese" in faults(ENGLISH, zh="Code").values()
 
 

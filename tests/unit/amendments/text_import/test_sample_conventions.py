@@ -1,4 +1,4 @@
-"""Twenty codes that were written without knowledge of the reader. A language model wrote and marked them."""
+"""Twenty sample codes of conduct, written and marked by a language model without knowledge of the parser."""
 
 import re
 
@@ -31,7 +31,9 @@ DECISIONS = {
     "19-interleaved": (0, 0),
     "20-one-after-other": (4, 0),
 }
-"""For each code: about how many lines the reader asks, and how many others have another mark in the end."""
+"""For each code: the number of lines that the parser flags for review, and of unflagged lines whose correct mark
+differs.
+"""
 
 
 @pytest.mark.parametrize("name", DECISIONS)

@@ -25,7 +25,7 @@ def test_a_text_is_read_as_people_save_it(name: str) -> None:
 
 
 def faults(page: str) -> dict[int, str]:
-    """The reasons why a page is refused, by line."""
+    """Parse a page that must be rejected, and return the error codes by line number."""
     with pytest.raises(PublishedTextUnreadable) as refusal:
         read_published_text(page, TITLE)
     return {error["line"]: error["code"] for error in refusal.value.errors}

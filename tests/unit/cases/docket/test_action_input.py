@@ -1,4 +1,4 @@
-"""What is said in an action, as JSON."""
+"""JSON serialization of the input of docket actions."""
 
 from datetime import date
 
@@ -34,7 +34,7 @@ def test_entries_from_before_a_field_existed_have_its_default() -> None:
 
 
 def test_a_request_with_a_field_of_another_name_is_refused() -> None:
-    """Otherwise a rule would not see what was sent."""
+    """Otherwise the field would be dropped silently, and the rules would not see it."""
     with pytest.raises(TypeError, match="remedy"):
         filled(Decision, {"measure": None, "remedy": "circular"})
     with pytest.raises(ValueError, match="until"):

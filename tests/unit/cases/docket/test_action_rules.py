@@ -52,7 +52,9 @@ GOOD = a_finding()
 
 
 def at_hearing(finding: Finding = GOOD, *deadlines: Any, **more: Any) -> Matter:
-    """A case at the hearing, with one allegation and its finding. By default, the respondent's deadlines have passed."""
+    """A case at the hearing, with one allegation and its finding. By default, the respondent's deadlines have
+    passed.
+    """
     over = [a_deadline(RESPONSE, -20, missed_at=NOW), a_deadline(HEARING, -1, missed_at=NOW)]
     return a_matter(
         VIOLATION_CASE,
@@ -66,7 +68,7 @@ def at_hearing(finding: Finding = GOOD, *deadlines: Any, **more: Any) -> Matter:
 
 
 def decision(measure: Any, effective_on: date | None = None) -> Any:
-    """A requested decision."""
+    """Return a decision action with this measure."""
     return an_act(Action.DECISION, Decision(measure, effective_on))
 
 

@@ -1,4 +1,4 @@
-"""What a matter offers at the edges of its terms."""
+"""Edge cases of a matter's allowed actions and suggested next action."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""What stands after the entries of a docket (Art. 22, 23)."""
+"""The current findings and measure of a case, derived from its docket entries (Art. 22, 23)."""
 
 from dataclasses import replace
 
@@ -21,7 +21,9 @@ BOTH = {1: "art_13", 2: "art_14"}
 
 
 def after(*later: ActionInput) -> Standing:
-    """What stands if two breaches were found in entry 2."""
+    """Return the case's current findings after two breaches were found in entry 2, followed by the ``later``
+    entries.
+    """
     return standing_of(enumerate([SERVED, Findings([a_finding(1), a_finding(2)]), *later], 1))
 
 

@@ -97,7 +97,7 @@ def test_offer_restarts_a_running_deadline_and_never_shortens_it() -> None:
 
 
 def test_a_second_service_never_shortens_the_time_to_respond() -> None:
-    """Art. 22. The organ had extended the term before."""
+    """The organ had already extended the deadline (Art. 22)."""
     extended = a_deadline("violation.response_term", 60)
     case = a_matter(VIOLATION_CASE, {C: Capacity.RESPONDENT}, deadlines=[extended])
     assert after(case, Action.SERVICE)[extended.rule].due_on == extended.due_on
@@ -132,7 +132,7 @@ def test_notices_show_only_deadlines_of_units_and_optional_actions_have_no_remin
 
 
 def test_only_a_complete_statement_of_the_respondent_ends_its_term() -> None:
-    """Art. 22. A request for reconsideration always ends the organ's term for the publication."""
+    """A request for reconsideration always ends the organ's publication deadline (Art. 22)."""
     terms = [a_deadline(f"violation.{word}_term", 5) for word in ("reconsideration", "publication")]
     case = a_matter(VIOLATION_CASE, {C: Capacity.RESPONDENT}, deadlines=terms)
 

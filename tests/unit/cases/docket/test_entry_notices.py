@@ -1,4 +1,4 @@
-"""A notice says what was decided, and for what the unit has time (Art. 22, 23)."""
+"""A notice states the outcome of a case and the deadline that applies to the unit (Art. 22, 23)."""
 
 from datetime import UTC, date, datetime
 

@@ -1,4 +1,4 @@
-"""The day of a cancellation (Art. 23)."""
+"""The effective date of a membership cancellation (Art. 23)."""
 
 from datetime import timedelta
 from zoneinfo import ZoneInfo

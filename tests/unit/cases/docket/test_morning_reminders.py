@@ -1,4 +1,4 @@
-"""On which mornings the roles hear of work that waits."""
+"""The dates on which officers get a morning reminder of pending work."""
 
 from dataclasses import replace
 from datetime import date, datetime

@@ -1,4 +1,4 @@
-"""What a case officer must leave to a colleague (Art. 22, 23)."""
+"""Actions that a case officer cannot take because of earlier involvement (Art. 22, 23)."""
 
 import pytest
 

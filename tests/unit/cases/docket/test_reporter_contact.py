@@ -1,4 +1,4 @@
-"""How the organ reaches whoever reported (Art. 22)."""
+"""How the organ contacts the person who filed a report (Art. 22)."""
 
 import pytest
 

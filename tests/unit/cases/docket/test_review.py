@@ -1,4 +1,4 @@
-"""What a ruling may change, and when the respondent can ask again (Art. 22, 23)."""
+"""Limits on changing a decision in a review, and when the respondent can request another review (Art. 22, 23)."""
 
 from dataclasses import replace
 from typing import Any
@@ -36,7 +36,10 @@ EXPELLED = Reconsideration("replaced", measure="cancellation")
 
 
 def a_case(*later: Entry[Any], to_answer: int = -1, to_ask: int = -1) -> Matter:
-    """A case with one breach among two allegations. The numbers are the days that the respondent has left."""
+    """Return a case with two allegations, one of which is a breach.
+
+    ``to_answer`` and ``to_ask`` are the days that the respondent has left to respond and to request a review.
+    """
     days = {review.HEARING: -1, review.RESPONSE: to_answer, review.RECONSIDERATION: to_ask}
     return a_matter(
         VIOLATION_CASE,

@@ -1,4 +1,4 @@
-"""Names that must not leave the organ (Art. 22)."""
+"""Confidential names must not appear in texts that are read outside the organ (Art. 22)."""
 
 from typing import Any
 
@@ -77,7 +77,7 @@ def test_texts_are_checked_at_any_depth_and_the_refusal_says_where() -> None:
 
 
 def test_every_capacity_is_inside_or_outside_the_organ() -> None:
-    """A capacity that is missing here could write or read texts that nobody checks."""
+    """Texts written or read in an unclassified capacity would not be checked for confidential names."""
     outside = (
         "party mediator mediator_pool reporter informant reported respondent inspected members"
     )

@@ -69,7 +69,7 @@ def test_mediation_needs_the_consent_of_every_party() -> None:
 
 
 def test_a_refused_or_settled_offer_is_over() -> None:
-    """Its author can make another one. A second click on the same offer settles nothing again."""
+    """The author can make a new offer. Accepting the same offer twice has no further effect."""
     refused = an_entry(Action.OFFER_REFUSAL, OfferRefusal(1), B)
     settled = an_entry(Action.PARTIAL_SETTLEMENT, Acceptance(1))
     for over in (refused, settled):

@@ -1,4 +1,4 @@
-"""Who answers in a case after mergers (Art. 28)."""
+"""The respondent of a violation case after mergers (Art. 28)."""
 
 from dataclasses import replace
 from datetime import timedelta
@@ -18,7 +18,7 @@ from tests.unit.cases.examples import NOW, TODAY, a_deadline, a_matter, an_entry
 
 
 def answered_by(*units: tuple[str, int, int | None]) -> Matter:
-    """Each unit with the days on which it came and left."""
+    """Return a case with these respondents, each given as (unit, start day, end day or None), in days after ``NOW``."""
     days = [NOW + timedelta(days=number) for number in range(9)]
     parts = [
         Participant(unit, Capacity.RESPONDENT, days[since], days[until] if until else None)

@@ -1,4 +1,4 @@
-"""A case that waits for the police, a court or an authority (Art. 22)."""
+"""Suspending a case pending the police, a court or an authority (Art. 22)."""
 
 from datetime import date, timedelta
 from zoneinfo import ZoneInfo

@@ -1,4 +1,4 @@
-"""Lines that begin with a day, as people type them."""
+"""Parsing docket lines that start with a date, which are tracked on the agenda."""
 
 from datetime import date, datetime
 from zoneinfo import ZoneInfo

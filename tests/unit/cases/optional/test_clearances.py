@@ -1,4 +1,4 @@
-"""A clearance names a unit only by what is certain."""
+"""A clearance certificate shows a unit's identifier only if it is unambiguous."""
 
 import json
 from datetime import date

@@ -21,7 +21,7 @@ REPORT = SEALER.seal({"text": "未回避"}, CODE)
 
 
 def listed(report: SealedReport) -> dict[str, str]:
-    """A report in the form in which the authority receives it."""
+    """Return a report as the API lists it for the authority."""
     sealed = base64.b64encode(report.sealed).decode()
     return {"sealed": sealed, "reply_key": report.reply_key.hex()}
 
@@ -66,7 +66,7 @@ def test_answer_opens_only_with_the_code_and_only_if_the_authority_sealed_it() -
 
 
 def test_replaced_keys_are_good_for_what_they_made() -> None:
-    """The authority and the association each have a new key. The old ones stay behind it."""
+    """Both the authority and the association have rotated their keys. The old keys are listed after the new ones."""
     new, old_receipts, new_receipts = X25519PrivateKey.generate(), "1a" * 32, "2b" * 32
     before = Sealer(public_half(AUTHORITY), old_receipts)
     after = Sealer(f"{public_half(new)},{public_half(AUTHORITY)}", f"{new_receipts},{old_receipts}")

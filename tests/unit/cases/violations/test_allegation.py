@@ -19,7 +19,7 @@ FROM, TO = date(2026, 5, 20), date(2026, 6, 10)
 def parts(
     *provisions: str, memberships: list[Membership] = ALWAYS, today: date = TO
 ) -> list[tuple[int, str, int, date, date]]:
-    """The allegations of conduct from FROM to TO."""
+    """Split conduct from ``FROM`` to ``TO`` into allegations: (number, provision, version, start date, end date)."""
     conduct = [Conduct(provision, "事实。", FROM, TO) for provision in provisions]
     return [
         (a.number, a.provision, a.convention_version, a.from_on, a.to_on)
