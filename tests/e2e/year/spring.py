@@ -1,4 +1,4 @@
-"""April to July: a unit joins, one is renamed, and a dispute outlasts an illness and meets a new holiday."""
+"""April to July: a unit joins, another is renamed, and a dispute gets a new mediator and a postponed deadline."""
 
 from tests.e2e.year.member_list import UNITS
 from tests.e2e.year.people import LIN, WANG, ZHAO, People, address_of, written
@@ -21,7 +21,8 @@ async def april_a_unit_joins(they: People) -> None:
     }
     await they.do("申请加入公约", application)
     await they.go(ZHAO, "首页", NEWCOMER)
-    await they.reads(written(they.working_day(5, 1)), never="5月1日")  # 30 days end on Labour Day
+    # The 30-day deadline falls on Labour Day.
+    await they.reads(written(they.working_day(5, 1)), never="5月1日")
     await they.do("批准")
     await they.go("sun", "首页", "签署加入书")
     await they.do("签署加入书")

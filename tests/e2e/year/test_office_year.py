@@ -1,4 +1,4 @@
-"""The year of a small office, from 2 January to 31 December: three officers, 100 members, and nothing but clicks, in Chinese."""
+"""A full year in a small office with three officers and 100 members, using only the Chinese pages in a browser."""
 
 import pytest
 

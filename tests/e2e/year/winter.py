@@ -1,4 +1,4 @@
-"""January to March: the office moves in, members get access, and the council is invited."""
+"""January to March: the office sets up the system, members get access, and the council is invited to a meeting."""
 
 import csv
 import io

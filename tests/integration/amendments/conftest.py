@@ -17,7 +17,7 @@ from tests.support.suite import running
 
 @pytest.fixture
 async def service(postgres: TestPostgres) -> Service:
-    """The amendments service with a new database, whose tables were created by the migrations."""
+    """The amendments service with a new, migrated database."""
     return await migrated(postgres, amendments, AmendmentsSettings)
 
 
@@ -32,6 +32,6 @@ async def empty(service: Service) -> AsyncIterator[Office]:
 
 @pytest.fixture
 async def office(empty: Office) -> Office:
-    """The API with a convention in force: 31 invented articles, and the reference rulebook."""
+    """The API with a convention in force: 31 sample articles and the reference rulebook."""
     await empty.secretary.post("/v1/convention/imports", an_import(), expect=201)
     return empty

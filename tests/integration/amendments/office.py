@@ -26,7 +26,7 @@ Json = dict[str, Any]
 
 
 def a_draft(provision: str = "art_5", zh: str = "新的条文。", **parts: Any) -> Json:
-    """The request body of a proposal that replaces one provision of version 1."""
+    """Return the request body of a proposal that replaces one provision of version 1."""
     change = {"kind": "replace", "id": provision, "texts": {"zh": zh, "en": "Another wording."}}
     return {
         "base_version": 1,
@@ -38,14 +38,14 @@ def a_draft(provision: str = "art_5", zh: str = "新的条文。", **parts: Any)
 
 
 def an_annex(number: int = 1) -> Json:
-    """The request body of a proposal that inserts an annex."""
+    """Return the request body of a proposal that inserts an annex."""
     texts = {"zh": "电商分支自律协议", "en": "Agreement of the shops"}
     change = {"kind": "insert", "id": f"anx_{number}", "texts": texts}
     return a_draft(changes=[change])
 
 
 class Office(RosterOffice):
-    """The API of the amendments service."""
+    """Test driver for the API of the amendments service."""
 
     def __init__(self, app: RunningApp, service: Service, now: datetime) -> None:
         super().__init__(app, service, now)
@@ -53,11 +53,11 @@ class Office(RosterOffice):
         self.ballot_officer = app.as_("ballot officer", Role.BALLOT_OFFICER)
 
     async def members(self, count: int, scope: Scope = Scope.VOTE) -> list[str]:
-        """Add members. Returns their ids."""
+        """Add members and return their ids."""
         return [await self.member(scope=scope) for _ in range(count)]
 
     async def hear(self, tx: Transaction, changes: Sequence[RegisterChange]) -> None:
-        """Enter the changes, and count the supporters of proposals again."""
+        """Apply the register changes and recount the supporters of proposals."""
         for handle in self.service.handlers[MemberAcceded]:
             await handle.handle(tx, changes)
 
@@ -69,12 +69,12 @@ class Office(RosterOffice):
         return made
 
     async def read(self, proposal: Json) -> Json:
-        """The proposal as the ballot officer sees it now."""
+        """Fetch the proposal as the ballot officer."""
         shown: Json = await self.ballot_officer.get(path_of(proposal))
         return shown
 
     async def open(self, proposal: Json | None = None) -> Json:
-        """Advance the clock to the end of the notice term and certify the roll. Returns the open ballot."""
+        """Advance the clock to the end of the notice period, certify the voter roll, and return the open ballot."""
         proposal = proposal or await self.propose()
         await self.at((await self.read(proposal))["due_at"])
         await self.run_timer("proposals")
@@ -100,7 +100,7 @@ class Office(RosterOffice):
         return await self.read(ballot)
 
     async def adopt(self, draft: Json | None = None) -> Json:
-        """Submit a proposal of the organ that all members then adopt."""
+        """Submit a proposal as the organ, let all members vote for it, and return the adopted proposal."""
         ballot = await self.open(await self.propose(draft=draft))
         await self.votes(ballot, self.current_members())
         return await self.count(ballot)
@@ -111,7 +111,7 @@ class Office(RosterOffice):
         return await self.second_secretary.ask("POST", f"{path_of(proposal)}/promulgation", body)
 
     def current_members(self) -> list[str]:
-        """The ids of the current members in the register."""
+        """Return the ids of the current members in the register."""
         members: dict[str, None] = {}
         for change in self.register.changes:
             if isinstance(change, MemberAcceded):
@@ -121,7 +121,7 @@ class Office(RosterOffice):
         return list(members)
 
     def roll(self, proposal: Json) -> RollCertified:
-        """The event with which the membership service would certify the roll now."""
+        """Build the event with which the membership service would certify the current voter roll."""
         members = self.current_members()
         return RollCertified(
             proposal_id=proposal["id"],
@@ -138,7 +138,7 @@ class Office(RosterOffice):
                 await handle.handle(tx, [roll or self.roll(proposal)])
 
     async def at(self, instant: str | datetime) -> None:
-        """Set the procedure clock to an instant."""
+        """Set the test clock to the given time."""
         when = datetime.fromisoformat(instant) if isinstance(instant, str) else instant
         async with self.database.begin() as tx:
             await tx.run(
@@ -151,7 +151,7 @@ class Office(RosterOffice):
         self.register.now = when
 
     async def announced(self, type: str) -> list[Json]:
-        """The data of all published events of a type, in order."""
+        """Return the payloads of all published events of the given type, in order."""
         async with self.database.begin() as tx:
             rows = await tx.rows(
                 text("SELECT body FROM outgoing_events WHERE type = :type ORDER BY event_id"),

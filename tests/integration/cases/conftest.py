@@ -30,6 +30,6 @@ async def office(service: Service) -> AsyncIterator[CaseOffice]:
 
 @pytest.fixture
 async def pages(office: CaseOffice) -> AsyncIterator[CasePages]:
-    """The pages over this API."""
+    """A client for the portal pages, backed by this API."""
     async with pages_of(office) as found:
         yield found

@@ -1,4 +1,4 @@
-"""The migrations create the declared tables, and fill a later one from the events that were received before."""
+"""The migrations create the declared tables, and backfill ``unit_identifiers`` from previously received events."""
 
 import asyncio
 

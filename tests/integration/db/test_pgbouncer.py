@@ -1,4 +1,4 @@
-"""The services work through PgBouncer in session mode, with all their time limits."""
+"""The services work through PgBouncer in session mode, with all their timeouts."""
 
 import asyncio
 import os
@@ -41,7 +41,9 @@ SETTINGS = text(
 
 
 def user_for(sockets):
-    """PgBouncer does not run as root, and only PostgreSQL's account can open the socket."""
+    """Return PgBouncer's ``user`` setting. It does not run as root, and only PostgreSQL's account can open the
+    socket.
+    """
     return f"user = {getpwuid(sockets.stat().st_uid).pw_name}" if os.geteuid() == 0 else ""
 
 
@@ -81,7 +83,7 @@ async def test_time_limits_hold_also_on_a_reused_connection(pooled):
 
 
 async def nothing_due():
-    """What a worker finds that has nothing to do."""
+    """Stand in for the next-due query of an idle worker."""
 
 
 async def test_commit_wakes_another_process(pooled):
@@ -92,7 +94,7 @@ async def test_commit_wakes_another_process(pooled):
     ]
     relay = relaying.wakeups.alarm(Topic.OUTGOING_EVENTS)
     async with asyncio.timeout(30):
-        assert await relay.rest(nothing_due)  # when it begins to listen
+        assert await relay.rest(nothing_due)  # The first wakeup comes when listening starts.
         async with answering.begin() as tx:
             tx.wakes.add(Topic.OUTGOING_EVENTS)
         assert await relay.rest(nothing_due)
@@ -111,7 +113,7 @@ async def test_server_that_pgbouncer_cannot_reach_is_an_outage(pooled):
     with pytest.raises(DBAPIError):
         async with database.read() as db:
             await db.value(text("SELECT pg_terminate_backend(pg_backend_pid())"))
-    for outage in (TimeoutError, ConnectionError):  # PgBouncer lets the first one wait
+    for outage in (TimeoutError, ConnectionError):  # PgBouncer makes the first connection wait.
         with pytest.raises(outage):
             async with database.read():
                 pass

@@ -1,4 +1,4 @@
-"""Revisions only add to the schema, so that the processes of the release before run on during an upgrade, and after it."""
+"""Migrations only add to the schema, so that the previous release keeps running during and after an upgrade."""
 
 import asyncio
 from collections.abc import Callable, Iterator
@@ -17,7 +17,7 @@ from tests.support.postgres import TestPostgres, connected
 from tests.support.statements import sql_of
 
 RELEASED = {"amendments": "0003", "cases": "0002", "membership": "0004", "notifications": "0005"}
-"""The revisions of the first release. Earlier ones did not keep this rule."""
+"""The revisions of the first release. Earlier revisions do not follow this rule."""
 
 Schema = dict[str, tuple[str, bool, bool]]
 
@@ -54,7 +54,9 @@ HARMFUL = {
 
 
 async def schema_of(url: str) -> tuple[Schema, set[tuple[str, str]]]:
-    """The columns by name (type, whether NOT NULL, whether there is a default), and the limits of the tables."""
+    """Return the columns by name as (type, is NOT NULL, has a default), and the tables' constraints and unique
+    indexes.
+    """
     async with connected(url) as db:
         columns = {name: tuple(rest) for name, *rest in await db.fetch(_COLUMNS)}
         limits = {tuple(row) for row in await db.fetch(_LIMITS)}
@@ -64,7 +66,7 @@ async def schema_of(url: str) -> tuple[Schema, set[tuple[str, str]]]:
 def conflicts(
     before: tuple[Schema, set[tuple[str, str]]], after: tuple[Schema, set[tuple[str, str]]]
 ) -> Iterator[str]:
-    """What code that was written for the schema ``before`` would notice of ``after``."""
+    """Yield the changes in ``after`` that would break code written for the schema ``before``."""
     (old, old_limits), (new, new_limits) = before, after
     tables = {name.partition(".")[0] for name in old}
     for name, (kind, is_required, _) in old.items():
@@ -110,7 +112,7 @@ async def test_a_harmful_revision_is_detected(
 
 
 def statements_of(service: Service) -> dict[str, Executable]:
-    """The statements of ``service`` and ``shared``: constants by name, and texts by place."""
+    """Return the SQL statements of ``service`` and ``shared``: constants by name, and raw SQL by source location."""
     folders = ("shared/db", "shared/http", "shared/messaging", f"services/{service.name}")
     return {sql.place: sql.clause for sql in texts_in(*folders)} | {
         f"{module_name(file)}.{name}": value
@@ -124,7 +126,7 @@ def statements_of(service: Service) -> dict[str, Executable]:
 async def columns_returned(
     db: asyncpg.Connection, statements: dict[str, Executable]
 ) -> dict[str, list[str]]:
-    """The columns that each of ``statements`` returns. Leaves out those for tables that this service does not have."""
+    """Return the result columns of each statement, skipping statements on tables that this service does not have."""
     found = {}
     for name, statement in statements.items():
         try:
@@ -139,7 +141,7 @@ async def columns_returned(
 async def test_an_added_column_changes_no_result_of_running_processes(
     name: str, postgres: TestPostgres
 ) -> None:
-    """They know the columns of their statements since these ran for the first time, so ``SELECT *`` would fail."""
+    """A running process caches the result columns of its prepared statements, so ``SELECT *`` would fail."""
     service = declared(name)
     url = await asyncio.to_thread(
         postgres.clone, name, lambda url: upgrade(url, service.migrations)

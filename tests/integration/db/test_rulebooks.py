@@ -1,4 +1,4 @@
-"""The copy of the rulebook that every service keeps."""
+"""Each service's local copy of the rulebook."""
 
 from collections.abc import Awaitable, Callable
 

@@ -1,4 +1,4 @@
-"""The form in which names and titles are searched."""
+"""Normalization of names and titles for search."""
 
 import pytest
 from sqlalchemy import text

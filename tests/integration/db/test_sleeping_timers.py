@@ -1,4 +1,4 @@
-"""Timers sleep until something is due. In these tests they would otherwise look for it only after two minutes."""
+"""Timers sleep until an item is due. Without a wakeup, the timers in these tests would poll only after two minutes."""
 
 import logging
 from collections.abc import AsyncIterator, Awaitable, Callable
@@ -61,7 +61,7 @@ class Items:
         return due_at
 
     async def save(self, after: timedelta) -> None:
-        """Commit an item that is due ``after`` this time, as a request does. Wait until the timer sleeps."""
+        """Commit an item that is due after the given delay, as a request would, and wait until the timer sleeps."""
         naps = self.naps
         async with self.answering.begin() as tx:
             await tx.run(SAVE, id="one", after=after)

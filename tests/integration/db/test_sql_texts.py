@@ -1,4 +1,4 @@
-"""Python does not read SQL texts, so PostgreSQL reads each of them here, also those that seldom run."""
+"""Prepares every raw SQL statement in PostgreSQL, to find errors even in statements that rarely run."""
 
 import asyncio
 from collections.abc import Iterable
@@ -18,7 +18,7 @@ SUPPLIED = {"now", "zone"}
 
 
 async def errors_of(texts: Iterable[SqlText], name: str, postgres: TestPostgres) -> dict[str, str]:
-    """What is wrong with ``texts`` in the migrated database of the service ``name``, by place."""
+    """Prepare ``texts`` in the migrated database of the service ``name``, and return the errors by source location."""
     migrations = declared(name).migrations
     url = await asyncio.to_thread(postgres.clone, name, lambda url: upgrade(url, migrations))
     errors = {}
@@ -46,7 +46,7 @@ async def test_each_text_of_a_service_fits_its_database(name: str, postgres: Tes
 
 
 async def test_each_shared_text_fits_the_database_of_a_service(postgres: TestPostgres) -> None:
-    """Not every service has every shared table: membership keeps no roster."""
+    """Not every service has every shared table: membership has no roster."""
     texts = list(texts_in("shared"))
     assert len(texts) > 10
     first, *others = [await errors_of(texts, name, postgres) for name in SERVICES]

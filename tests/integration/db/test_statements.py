@@ -134,4 +134,5 @@ async def test_duplicate_key_raises_integrity_error_without_the_values(
             await tx.add(table, {"name": "张磊"})
     logged = "".join(format_exception(raised.value))
     assert "UniqueViolationError" in logged
-    assert "张磊" not in logged.replace('{"name": "张磊"}', "")  # the line of this test
+    # The traceback quotes the source line of this test.
+    assert "张磊" not in logged.replace('{"name": "张磊"}', "")

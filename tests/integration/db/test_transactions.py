@@ -1,4 +1,4 @@
-"""Transactions are all or nothing. Connections return to the pool without open transactions."""
+"""Transactions are atomic, and connections return to the pool without an open transaction."""
 
 import asyncio
 from collections.abc import Awaitable, Callable
@@ -131,7 +131,7 @@ async def test_failure_to_connect_is_reported_as_unavailable(new_database: NewDa
 
 
 async def test_close_also_closes_connections_in_use(new_database: NewDatabase) -> None:
-    """Else a request that runs when the service stops would leave its connection open."""
+    """Otherwise a request that is running when the service stops would leave its connection open."""
     database = await new_database()
     connection = await database.engine.raw_connection()
     await database.close()

@@ -1,4 +1,7 @@
-"""What pages, cases, notices and accessions make of a changed convention. All services run, and each test has its own articles."""
+"""How amendments to the convention affect pages, cases, notices and applications.
+
+All services run and are shared by the tests, so each test amends different articles.
+"""
 
 from collections.abc import AsyncIterator, Awaitable, Callable
 from datetime import date, timedelta
@@ -46,7 +49,7 @@ async def world(postgres: TestPostgres) -> AsyncIterator[World]:
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
 async def read(world: World) -> AsyncIterator[Read]:
-    """Returns the words of a page, by default as the representative of the unit ``own`` sees it."""
+    """A function that returns a page's text, by default as seen by the representative of the unit ``own``."""
     api = httpx.AsyncClient(transport=httpx.ASGITransport(world.host), base_url=world.http.base_url)
     sign_in = SignIn(
         api, api, provider="", client_id="x", audience="x", url="http://x", roles_claim="roles"
@@ -54,7 +57,8 @@ async def read(world: World) -> AsyncIterator[Read]:
     documents = [document_of(world.apps[name]) for name in ("cases", "amendments")]
 
     async def words(path: str, who: Who = Who.FULL, *, as_html: bool = False) -> str:
-        portal = Portal(api, lambda: documents, ZONE, "http://x", sign_in)  # keeps no older text
+        # A new portal has no cached convention text.
+        portal = Portal(api, lambda: documents, ZONE, "http://x", sign_in)
         pages = httpx.ASGITransport(Starlette(routes=portal.routes()))
         cookie = f"{TOKEN}={world.bearer(who)}; {MEMBER}={world.own}"
         async with httpx.AsyncClient(transport=pages, base_url="http://x/en") as visitor:
@@ -75,7 +79,7 @@ async def today(world: World) -> date:
 
 
 async def amend(world: World, *changes: Json, days: int = 1, **draft: Any) -> tuple[int, date]:
-    """Adopt and promulgate an amendment that is in force after ``days``. Returns its version and first day."""
+    """Adopt and promulgate an amendment that takes effect in ``days`` days. Return its version and effective date."""
     adopted = await ballots.decided(world, changes=list(changes), **draft)
     day = await today(world) + days * DAY
     path = f"{path_of(adopted)}/promulgation"
@@ -91,7 +95,7 @@ async def accuse(world: World, provision: str, first: date, last: date) -> httpx
 
 
 async def alleged(world: World, provision: str, first: date, last: date) -> list[tuple[str, str]]:
-    """The first and last days of the allegations in a new case."""
+    """Open a violation case and return the start and end date of each allegation."""
     case = (await accuse(world, provision, first, last)).raise_for_status().json()
     opening, *_ = (await world.as_(Who.CASE_OFFICER).get(f"{path_of(case)}/docket"))["items"]
     return [(one["from_on"], one["to_on"]) for one in opening["details"]["allegations"]]
@@ -103,7 +107,7 @@ async def inspect(world: World, provision: str) -> httpx.Response:
 
 
 async def notices(world: World, kind: str, sub: str = Who.FULL, unit: str = "") -> list[Json]:
-    """The notices of one kind in the inbox of a unit, latest first."""
+    """Return the notices of the given kind in a unit's inbox, newest first."""
     reader = world.caller(sub, member=unit or world.own)
     inbox = (await reader.get("/v1/inbox?limit=200"))["items"]
     return [await reader.get(path_of(n)) for n in inbox if n["kind"] == f"amendments.{kind}.v1"]
@@ -139,7 +143,7 @@ async def test_a_change_in_chinese_keeps_the_english_text_and_marks_it_as_older(
 async def test_the_correction_of_a_result_begins_with_both_of_its_languages(
     world: World, read: Read
 ) -> None:
-    """From an empty form, a correction in Chinese would drop the English text and the summary."""
+    """If the form were empty, a correction in Chinese would drop the English text and the summary."""
     result = {"text": {"zh": "其结果。", "en": "Its result."}, "summary": {"zh": "其摘要。"}}
     case = await do(officer(world, 1), await decided(world), "publication", result)
     form = await read(f"{path_of(case)}?do=addendum", Who.CASE_OFFICER)
@@ -179,7 +183,7 @@ async def test_a_new_item_is_a_change_of_its_article(world: World) -> None:
 
 
 async def test_versions_that_the_first_releases_published_come_right(world: World) -> None:
-    """Those releases sent no description and set no reminder. Nobody gets a notice twice."""
+    """The first releases published no ``ConventionDescribed`` event and set no reminder. No notice is sent twice."""
     _, day = await amend(world, change("repeal", "art_14"), days=2)
     published = await notices(world, "convention.promulgated")
     async with world.database("cases").begin() as tx:
@@ -246,7 +250,7 @@ async def test_a_unit_that_joins_before_the_first_day_of_a_version_hears_of_it(
 async def test_application_and_certificate_name_the_wording_that_was_signed(
     world: World, read: Read
 ) -> None:
-    """It is the one in force, and not one that is still to come or came later."""
+    """The signed version is the one in force at signing, not an upcoming or later one."""
     registrar = world.as_(Who.REGISTRAR)
     signed, _ = await amend(world, change("replace", "art_6", zh="签署的条文。"), days=0)
     await amend(world, change("replace", "art_6", zh="以后的条文。"), days=2)
@@ -298,7 +302,7 @@ async def test_records_cite_the_wording_that_counted(world: World, read: Read) -
 
 
 async def test_a_proposal_begins_with_the_latest_version(world: World, read: Read) -> None:
-    """The API accepts no other one, also while it is not in force."""
+    """The API accepts only the latest version as the base, even before it is in force."""
     version, _ = await amend(world, change("replace", "art_15", zh="以后施行。"))
     form = await read("/proposals?do=new&provision=art_15", Who.SECRETARY, as_html=True)
     await world.pass_time(DAY)

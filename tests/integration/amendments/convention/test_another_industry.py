@@ -1,4 +1,6 @@
-"""The convention of another industry needs no code changes: its headings, rules and sectors are imported with its text."""
+"""The convention of another industry needs no code changes: its headings, rules and sectors are imported with its
+text.
+"""
 
 from datetime import datetime, timedelta
 
@@ -41,7 +43,7 @@ SECTORS = [
 async def test_a_convention_with_other_headings_rules_and_sectors_can_be_used(
     empty: Office,
 ) -> None:
-    """It has other headings, no translation, other majorities, a notice term of 90 days, and other sectors."""
+    """The convention has different headings, majorities and sectors, a 90-day notice period, and no translation."""
     body = {
         "text": TEXT,
         "title": {"zh": "货运行业自律公约"},
@@ -84,7 +86,7 @@ async def test_a_convention_with_other_headings_rules_and_sectors_can_be_used(
 async def test_an_english_convention_is_binding_in_english_and_can_be_amended(
     empty: Office,
 ) -> None:
-    """The dry run names the rules whose articles it does not have, and the forms of its headings."""
+    """The dry run lists the detected heading formats and the rules that cite articles missing from the text."""
     body = {"text": ENGLISH, "title": {"en": "Code of Conduct"}}
     checked = await empty.secretary.post(f"{IMPORTS}?dry_run=true", body, expect=201)
     without = {rule["key"]: rule["article"] for rule in checked["rules_without_article"]}

@@ -26,7 +26,7 @@ MEANING = {
 
 
 async def by_two(office: Office, path: str, body: object) -> None:
-    """The secretary enters an act, and a registrar agrees."""
+    """Submit a request as the secretary and approve it as a registrar."""
     kept = await office.secretary.post(path, body, expect=409)
     await office.app.as_("registrar", Role.REGISTRAR).agree(kept)
 
@@ -95,7 +95,7 @@ async def test_the_rules_of_a_first_text_apply_at_once_and_one_officer_is_enough
     term = {"key": "dispute.answer_term", "value": {"days": 20}}
     text = an_import(rule_changes=[{**one, "article": "18"}, {**term, "article": "21"}])
     await by_two(empty, IMPORTS, text)
-    await by_two(empty, IMPORTS, text)  # the same again does not cut the ten days short
+    await by_two(empty, IMPORTS, text)  # Importing again does not shorten the ten-day delay.
     await empty.at("2027-01-21T23:59:00+08:00")
     assert await rules() == (20, 2)
     await empty.at("2027-01-22T00:00:01+08:00")
@@ -172,7 +172,7 @@ async def test_a_text_can_be_imported_again_until_it_is_in_use(empty: Office) ->
 
 
 async def test_a_version_applies_from_the_day_on_which_it_comes_into_force(office: Office) -> None:
-    """There is no text for a day before the first version (Art. 31)."""
+    """There is no text for a date before the first version (Art. 31)."""
     await office.members(1)
     adopted = await office.adopt()
     later = (office.register.now + timedelta(days=20)).date().isoformat()
@@ -200,7 +200,7 @@ async def test_the_text_can_be_exported(office: Office, accept: str, start: str)
 
 
 async def test_the_translation_can_be_changed_without_a_ballot(office: Office) -> None:
-    """The English text is not legally binding. All changes with their reasons are in a public list."""
+    """The English text is not legally binding. All changes and their reasons are listed publicly."""
     path = f"{CONVENTION}/translations"
     body = {"provision_id": "art_9_2", "text": "the second item;", "reasons": "原译文缺少本项。"}
     before = await office.public.get(CONVENTION)
@@ -280,7 +280,7 @@ async def test_an_amendment_marks_only_interpretations_of_what_it_changes_as_sta
 async def test_the_organ_can_change_house_rules_but_no_rules_that_protect_members(
     office: Office,
 ) -> None:
-    """For example, an interpretation can set the term for answers to an inspection (Art. 30)."""
+    """For example, an interpretation can set the time limit for answering an inspection (Art. 30)."""
     rule = {"key": "inspection.answer_term", "value": {"months": 0, "days": 35}}
     text = {**MEANING, "provision_id": "art_19", "rule_changes": [rule]}
     await by_two(office, "/v1/interpretations", text)
@@ -321,7 +321,7 @@ async def test_terms_end_on_working_days_if_the_organ_takes_on_the_days_off_of_c
 async def test_anybody_can_compute_what_the_public_log_says_of_rules_and_interpretations(
     office: Office,
 ) -> None:
-    """As ``jq -cSj`` and ``sha256sum`` do, from what the API shows."""
+    """The digests are computed from API responses, in the same way as with ``jq -cSj`` and ``sha256sum``."""
     made = await office.secretary.post("/v1/interpretations", MEANING, expect=201)
     rulebook = await office.public.get("/v1/rulebook?version=1")
     rules = [

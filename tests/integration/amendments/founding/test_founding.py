@@ -15,7 +15,9 @@ FOUNDING = "/v1/founding"
 
 
 async def name_units(office: Office, count: int, **but: str) -> Json:
-    """Import a text that waits for its founding, and name ``count`` units. ``but``: other fields of the first unit."""
+    """Import a text that awaits founding and name ``count`` initiating units. ``overrides`` applies to the first
+    unit.
+    """
     await office.secretary.post(IMPORTS, an_import(awaits_founding=True), expect=201)
     draw = Random(count)
     units = [an_initiating_unit(invented_identifier(draw), f"legal {n}") for n in range(count)]
@@ -54,7 +56,9 @@ async def test_a_late_publication_is_recorded_as_late_but_valid(empty: Office) -
 
 
 async def test_units_and_text_can_be_changed_until_all_have_signed(empty: Office) -> None:
-    """The same text again keeps the signatures. Other rules do not, and what was read before them cannot be signed."""
+    """Reimporting the same text keeps the signatures. Changing the rules clears them and rejects signatures on the old
+    version.
+    """
     await name_units(empty, 2)
     await empty.app.as_("legal 0").post(f"{FOUNDING}/signatures")
     await empty.secretary.post(IMPORTS, an_import(awaits_founding=True), expect=201)

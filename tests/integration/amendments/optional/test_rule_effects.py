@@ -1,4 +1,4 @@
-"""The effect of a changed rule on the past equals a replay of the same acts in an association with this rule (Art. 27)."""
+"""The simulated effect of a rule change must match a replay of the same actions under the new rule (Art. 27)."""
 
 from datetime import timedelta
 from typing import Any
@@ -20,7 +20,7 @@ pytestmark = pytest.mark.slow
 
 MEMBERS = 21
 FOR = {"art_1": 15, "art_2": 18, "art_3": 12}
-"""How many units vote for each amendment: by two thirds, the first two are adopted."""
+"""The number of votes for each amendment. The first two reach a two-thirds majority."""
 
 SHARE = {"inclusive": True, "of": "members"}
 RULES: list[tuple[str, Json, str]] = [
@@ -34,7 +34,7 @@ RULES: list[tuple[str, Json, str]] = [
 
 
 class Life:
-    """What people do in an association, always on the same days, and what comes of it."""
+    """A fixed schedule of proposals, votes and extensions, and their outcomes."""
 
     def __init__(self, office: Office) -> None:
         self.office = office
@@ -44,7 +44,7 @@ class Life:
         self.extensions: list[bool] = []
 
     async def live(self) -> None:
-        """Three amendments of the organ, and one of a member who finds the last supporter after 40 days."""
+        """Play three proposals by the organ, and one by a member that gets its last supporter after 40 days."""
         units, start = await self.office.members(MEMBERS), self.office.register.now
         member = self.office.as_member(units[0])
 
@@ -90,7 +90,7 @@ class Life:
         self.extensions.append(answer.is_success)
 
     def outcomes(self, of: str) -> list[Any]:
-        """Everything that can end otherwise under another rule."""
+        """Return the outcomes of the given kind, which may differ under another rule."""
         if of == "results":
             return [result["status"] for result in self.results.values()]
         if of == "ballots":
@@ -99,7 +99,9 @@ class Life:
 
 
 async def lived(postgres: TestPostgres, rule: Json | None, question: Json | None = None) -> Any:
-    """An association that has lived with ``rule``. Returns its life, and the answer to ``question`` about it."""
+    """Play the scenario on a new database with ``rule``. Return the scenario and the effect of the draft
+    ``question``.
+    """
     service = await migrated(postgres, amendments, AmendmentsSettings)
     async with running(service, MemoryBus(), parts={Part.API}) as app:
         async with app.database.begin() as tx:
@@ -119,7 +121,7 @@ async def lived(postgres: TestPostgres, rule: Json | None, question: Json | None
 
 
 def amending(key: str, value: Json) -> Json:
-    """A proposal that changes a rule. One that the text gives changes together with its article."""
+    """Return a draft that changes a rule, and also its article if the text states the rule."""
     same = {"numerator": 1, "denominator": 10, **SHARE}
     if key != "amendment.adoption":
         return a_draft(changes=[], rule_changes=[{"key": key, "value": value}])

@@ -1,4 +1,4 @@
-"""Ballots: the roll, extensions, reminders and the count (Art. 27)."""
+"""Ballots: the voter roll, extensions, reminders and counting (Art. 27)."""
 
 from datetime import datetime
 
@@ -20,7 +20,9 @@ ROLL_REQUESTED = "amendments.roll.requested.v1"
 async def test_cancelling_the_membership_of_an_opponent_does_not_change_the_result(
     office: Office,
 ) -> None:
-    """Two of four units agree. The unit that voted against loses its membership, but the result is still two of four."""
+    """Two of four units vote in favor. The unit that voted against loses its membership, but the result is still two of
+    four.
+    """
     units = await office.members(4)
     ballot = await office.open()
     await office.votes(ballot, units[:2])
@@ -40,7 +42,7 @@ async def test_cancelling_the_membership_of_an_opponent_does_not_change_the_resu
 
 
 async def test_the_vote_of_a_unit_that_left_still_counts(office: Office) -> None:
-    """10 of 15 units agree, which is exactly two thirds. One of them leaves before the close."""
+    """10 of 15 units vote in favor, which is exactly two thirds. One of them leaves before the ballot closes."""
     units = await office.members(15)
     ballot = await office.open()
     await office.votes(ballot, units[:10])

@@ -1,4 +1,6 @@
-"""Misprints and results from a meeting, the objections of members, and the end of imports (Art. 27)."""
+"""Changes without a ballot: misprint corrections, meeting results, objections, and when imports are closed
+(Art. 27).
+"""
 
 from datetime import date, timedelta
 from typing import Any
@@ -28,7 +30,9 @@ async def today(office: Office) -> date:
 
 
 async def ask(office: Office, draft: Json, **count: Any) -> httpx.Response:
-    """The secretary enters a draft: with a ``count`` as the result of a meeting."""
+    """Submit a draft for approval as the secretary: as a meeting result if ``count`` is given, else as a misprint
+    correction.
+    """
     path = path_of(await office.secretary.post("/v1/proposal-drafts", draft, expect=201))
     if not count:
         return await office.secretary.ask("POST", f"{path}/correction")
@@ -42,7 +46,7 @@ async def ask(office: Office, draft: Json, **count: Any) -> httpx.Response:
 
 
 async def enter(office: Office, draft: Json, **count: Any) -> Json:
-    """The same, and a second secretary agrees."""
+    """Submit a draft like ``submit_change``, approve it as a second secretary, and return the resulting proposal."""
     asked = await ask(office, draft, **count)
     assert asked.status_code == 202, asked.text
     agreed = await office.second_secretary.ask("POST", f"{path_of(asked.json())}/agreement")

@@ -1,4 +1,4 @@
-"""What the members adopt takes effect without an officer, and no officer chooses between two amendments (Art. 27, 31)."""
+"""Adopted amendments take effect automatically, and no officer can choose between conflicting ones (Art. 27, 31)."""
 
 from datetime import date, timedelta
 
@@ -20,7 +20,7 @@ async def pass_to(office: Office, instant: str) -> None:
 
 
 async def voted(office: Office, *ballots: tuple[Json, int]) -> list[Json]:
-    """Ballots that are open together, each with so many votes in favour."""
+    """Open a ballot for each ``(draft, votes)`` pair, cast that many votes in favor, and return the proposals."""
     made = [await office.propose(draft=draft) for draft, _ in ballots]
     for proposal, (_, votes) in zip(made, ballots, strict=True):
         await office.votes(await office.open(proposal), office.current_members()[:votes])
@@ -90,7 +90,9 @@ async def test_the_last_day_moves_behind_a_rival_whose_ballot_is_extended(office
 
 
 async def test_of_three_that_fit_only_in_pairs_the_weakest_ends(office: Office) -> None:
-    """Each strikes another of three paragraphs. Neither the timer nor a secretary chooses the one that is left out."""
+    """Each amendment deletes a different one of three paragraphs. Neither the timer nor a secretary can choose which is
+    dropped.
+    """
     await office.members(6)
     assert (await office.promulgate(await office.adopt(a_draft(zh="甲。\n乙。\n丙。")))).is_success
     texts = {"乙。\n丙。": 4, "甲。\n丙。": 5, "甲。\n乙。": 6}

@@ -18,7 +18,7 @@ INITIATIVE = {"key": "amendment.initiative", "value": {"numerator": 1, "denomina
 
 
 async def support(office: Office, unit: str, proposal: Json) -> Json:
-    """A unit supports a proposal."""
+    """Support a proposal as ``unit`` and return the updated proposal."""
     answer = await office.as_member(unit).ask("PUT", f"{path_of(proposal)}/supports", expect=200)
     shown: Json = answer.json()
     return shown
@@ -104,7 +104,7 @@ async def test_the_organ_can_withdraw_only_its_own_proposals(office: Office) -> 
 
 
 async def test_amendments_with_the_same_base_version_can_all_be_promulgated(office: Office) -> None:
-    """Each of them changes another article."""
+    """Each amendment changes a different article."""
     units = await office.members(3)
     proposals = [await office.propose(draft=a_draft(f"art_{n}")) for n in (5, 6, 7)]
     for proposal in proposals:
@@ -161,7 +161,7 @@ async def test_two_amendments_that_insert_under_the_same_number_both_become_law(
 
 
 async def test_another_secretary_than_the_proposer_must_promulgate(office: Office) -> None:
-    """She can choose a later first day, but none after the one on which the amendment takes effect by itself."""
+    """The secretary can choose a later effective date, but not later than the date of automatic promulgation."""
     await office.members(1)
     adopted = await office.adopt()
     path = f"{path_of(adopted)}/promulgation"
@@ -197,7 +197,7 @@ async def test_without_the_two_person_rule_a_secretary_chooses_any_day_within_th
 async def test_the_secretary_is_reminded_of_a_promulgation_which_then_happens_by_itself(
     office: Office,
 ) -> None:
-    """The term for the publication of the convention applies by analogy (Art. 26)."""
+    """The deadline for publishing the convention applies by analogy (Art. 26)."""
     await office.members(1)
     adopted = await office.adopt()
     for days in (10, 3):

@@ -1,4 +1,4 @@
-"""What the parties to a dispute can say, and who can move the last day (Art. 21)."""
+"""Responses, offers and deadline extensions in a dispute (Art. 21)."""
 
 from datetime import date, timedelta
 from typing import Any
@@ -26,7 +26,7 @@ class Dispute:
         return await caller.post(f"{self.path}/{action}", body, expect=expect)
 
     async def due_on(self) -> date:
-        """The last day, as B sees it."""
+        """Return the date of the running deadline, as B sees it."""
         (running,) = (
             deadline["due_on"]
             for deadline in (await self.b.get(self.path))["deadlines"]
@@ -35,7 +35,7 @@ class Dispute:
         return date.fromisoformat(running)
 
     async def extension(self, days: int, rule: str = "answer") -> dict[str, str]:
-        """The request to move the last day by ``days``."""
+        """Return the body of a request to extend the deadline by ``days``."""
         until = await self.due_on() + timedelta(days=days)
         return {**STATEMENT, "deadline": f"dispute.{rule}_term", "until": until.isoformat()}
 
@@ -79,7 +79,7 @@ async def test_a_party_answers_with_a_document_and_refuses_what_it_does_not_want
 
 
 async def test_one_party_alone_cannot_move_the_last_day(dispute: Dispute) -> None:
-    """An extension needs all parties, and a term begins again only when somebody else takes a step."""
+    """An extension needs the consent of all parties, and the deadline restarts only when another party acts."""
     first = await dispute.due_on()
     await dispute.do(dispute.a, "extension", await dispute.extension(40))
     await dispute.office.days(3)

@@ -1,4 +1,6 @@
-"""Officers hear of what needs their attention but has no deadline. Operators hear of a change that had no effect."""
+"""Alerts to officers about work without a deadline, and to operators about register changes that could not be
+applied.
+"""
 
 import pytest
 
@@ -21,7 +23,7 @@ ADDRESS = "li@association.example"
 
 
 async def tasks(caller, rule: str) -> list[bool]:
-    """For each task with this rule, whether it is the caller's own."""
+    """Return the ``is_mine`` flag of each agenda item with this rule."""
     items = (await caller.get("/v1/cases-agenda"))["items"]
     return [one["is_mine"] for one in items if one["rule"] == rule]
 

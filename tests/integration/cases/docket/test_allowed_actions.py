@@ -1,4 +1,4 @@
-"""A matter offers the acts that make sense now, and its page begins with the next one."""
+"""A matter offers only the actions that currently apply, and its page shows the next action first."""
 
 import re
 from datetime import date, timedelta
@@ -33,7 +33,7 @@ async def test_a_case_offers_each_act_only_while_it_has_an_object(office: CaseOf
     assert await of_officer(1) == ("service", set())
     assert await of_officer(2) == (None, {"assignment"})
     await case.as_officer(1, "service")
-    assert await of_officer(1) == (None, set())  # the respondent has time
+    assert await of_officer(1) == (None, set())  # The response deadline is still running.
     asks = ("response", {"response", "challenge", "extension-request"})
     assert await steps(case.unit, case.path) == asks
 
@@ -56,7 +56,7 @@ async def test_a_case_offers_each_act_only_while_it_has_an_object(office: CaseOf
     assert await of_officer(3) == ("findings", {"findings"})
 
     await case.as_officer(3, "findings", FINDINGS)
-    assert (await of_officer(5))[0] is None  # who opened it cannot decide it
+    assert (await of_officer(5))[0] is None  # The officer who opened the case cannot decide it.
     assert (await of_officer(2))[0] == "assignment"
     await case.take(2, "decider")
     assert await of_officer(2) == (None, {"returning"})

@@ -1,4 +1,4 @@
-"""Erasures and result texts follow the two-person rule, and the officers hear of what waits for them."""
+"""Erasures and result texts follow the two-person rule, and officers are notified of pending approvals."""
 
 from typing import Any
 
@@ -25,7 +25,7 @@ async def without_two_person_rule(office: CaseOffice) -> None:
 
 
 async def with_evidence(office: CaseOffice) -> tuple[Case, str]:
-    """A case, and the path of a document that the respondent has filed."""
+    """Create a case in which the respondent has filed a document. Return the case and the document's path."""
     case = await Case.opened(office)
     await case.serve()
     evidence = await case.unit.post("/v1/documents", content=b"%PDF-1.7 proof", expect=201)
@@ -121,11 +121,12 @@ async def test_the_decider_is_asked_to_confirm_the_text_of_a_colleague(office: C
     await case.as_officer(1, "publication", HARSH)
     assert (await emails(office), await notices(office)) == ([request], ["result_text_waits"])
     await case.as_officer(2, "addendum", HARSH)
-    await case.as_officer(1, "addendum", HARSH)  # members read this text already
+    await case.as_officer(1, "addendum", HARSH)  # This text is already published.
     assert await emails(office) == [request]
     await case.as_officer(1, "addendum", MILD)
     assert await emails(office) == [request, request]
 
-    await enter_officer(office, "officer 2", account="wu@association.example")  # has left
+    # The officer has left.
+    await enter_officer(office, "officer 2", account="wu@association.example")
     await case.as_officer(1, "addendum", MILD)
     assert await emails(office) == [request, request]

@@ -1,4 +1,6 @@
-"""What cannot be taken back needs two officers: words for all members that nobody decided, and the erasure of evidence."""
+"""Irreversible actions need two officers: publishing a result text that the decider did not write, and erasing
+evidence.
+"""
 
 from typing import Any
 
@@ -35,12 +37,12 @@ async def test_members_read_the_words_of_the_decider_or_of_two_officers(office: 
     assert await shown(office) == (NOT_AGREED.text.zh, 1)
     assert (await result_of(office))["redactions"] == []
     assert not (await case.as_officer(4, "addendum", HARSH))["words_wait"]
-    await case.as_officer(5, "addendum", HARSH)  # a third one agrees, too
+    await case.as_officer(5, "addendum", HARSH)  # A third officer's approval changes nothing.
     assert await shown(office) == (HARSH["text"]["zh"], 2)
     assert (await result_of(office))["redactions"] == LEFT_OUT
 
     await case.as_officer(2, "addendum", MILD)
-    for _ in range(2):  # neither an earlier agreement nor her own counts
+    for _ in range(2):  # Neither an earlier approval nor the author's own counts.
         assert (await case.as_officer(1, "addendum", HARSH))["words_wait"]
     assert not (await case.as_officer(1, "addendum", MILD))["words_wait"]
     assert await shown(office) == (MILD["text"]["zh"], 3)
@@ -94,7 +96,7 @@ async def test_two_officers_erase_evidence_and_the_respondent_hears_why(
         asked = await erase(4)
         assert (asked["erased_at"], bool(asked["erasure_waits_until"])) == (None, True)
     await office.days(7)
-    assert (await erase(3))["erased_at"] is None  # the first request has ended
+    assert (await erase(3))["erased_at"] is None  # The first request has expired.
     assert (await case.unit.ask("GET", path)).content == b"%PDF-1.7 proof"
     assert await office.announced("cases.matter.exhibit_erased.v1") == []
 

@@ -1,4 +1,4 @@
-"""The pages of matters show people what they need to act."""
+"""The information and forms that the pages of a matter show to each participant."""
 
 from datetime import date, timedelta
 from typing import Any
@@ -35,7 +35,7 @@ async def test_the_authority_passes_on_a_complaint_and_reads_the_answer(
     await office.officer().post(f"{path}/refusal", {"text": "已另行处理。"}, headers=LATEST)
     page = await pages.open(AUTHORITY, path)
     assert "已另行处理。" in page
-    assert '"/en/inbox"' not in page  # she has none
+    assert '"/en/inbox"' not in page  # The authority has no inbox.
     assert '"/en/inbox"' in await pages.open(OFFICER, path)
     assert [report["id"] for report in await authority.pages("/v1/reports")] == [filed["id"]]
     assert (await authority.post(f"{path}/objection", STATEMENT))["status"] == "contested"
@@ -103,7 +103,7 @@ async def test_more_time_is_offered_once_in_each_term(office: CaseOffice, pages:
 async def test_a_mediator_reads_the_claim_and_tells_disputes_apart(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    """The second claim is stored as by the first releases. Nobody takes on the third."""
+    """The second claim is stored in the format of the first releases. No mediator is assigned to the third."""
     who, claims, ids = ("a mediator", Role.MEDIATOR), ["抓取数据", "拖欠费用", "屏蔽链接"], []
     for claim in claims:
         filed = {"parties": [office.units[B]], "text": claim}
@@ -136,7 +136,7 @@ async def test_an_empty_form_marks_the_field_that_is_missing(
 async def test_a_remedy_is_offered_until_the_end_of_its_last_day(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    """Also if the timer has not run since then."""
+    """The offer ends even if the timer has not run since the deadline."""
     case = await Case.opened(office)
     await case.decide("circular")
     await case.publish()

@@ -31,7 +31,7 @@ async def test_successor_replaces_the_unit_as_respondent_and_party(office: CaseO
 
 
 async def test_a_membership_whose_ending_was_reversed_counts_once(office: CaseOffice) -> None:
-    """Otherwise one act would be two allegations."""
+    """Otherwise a single violation would be split into two allegations."""
     office.register.end(office.units[A])
     office.register.reinstate(office.units[A])
     async with office.database.begin() as tx:

@@ -1,4 +1,4 @@
-"""The pages of a matter say what is not watched, what is not possible yet, and what an act has done."""
+"""Messages on the pages of a matter: untracked dates, actions that are not yet possible, and confirmations."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Officers cannot name a reporter, or a unit without an established breach, to others (Art. 22)."""
+"""Officers cannot disclose the name of a reporter, or of a unit without an established breach (Art. 22)."""
 
 from typing import Any
 
@@ -15,7 +15,7 @@ ANY = {"If-Match": "*"}
 
 
 async def refuses(caller: Caller, path: str, body: Any, *places: str) -> None:
-    """The request names a secret unit in these ``places``, and the refusal says so."""
+    """Assert that the request is rejected for naming a confidential unit in the fields ``pointers``."""
     refused = await caller.post(path, body, expect=422, headers=ANY)
     assert refused["code"] == "names_secret_unit"
     assert [error["pointer"] for error in refused["errors"]] == list(places)

@@ -1,4 +1,4 @@
-"""Uploads of large documents: memory use, and uploads that break off."""
+"""Uploads of large documents: memory use and interrupted uploads."""
 
 import asyncio
 import hashlib

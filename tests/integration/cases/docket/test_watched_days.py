@@ -1,4 +1,4 @@
-"""A line of a docket that begins with a day stays in sight until somebody says that it is done."""
+"""Watched days: a docket line that starts with a date stays on the agenda until it is marked as done."""
 
 from datetime import date, timedelta
 from typing import Any
@@ -33,7 +33,7 @@ async def day_in(office: CaseOffice, days: int) -> date:
 
 
 async def lines(caller: Caller, query: str = "mine=true&overdue=true") -> list[str]:
-    """The last words of the lines in an agenda."""
+    """Return the last word of each watched day in the caller's agenda."""
     items = (await caller.get(f"/v1/cases-agenda?{query}"))["items"]
     return [due["title_zh"].split()[-1] for due in items if due["rule"] == "watched_day"]
 
@@ -44,7 +44,7 @@ async def dispute(office: CaseOffice, *others: int, **more: Any) -> str:
 
 
 async def settled(office: CaseOffice, *others: int) -> str:
-    """B promises A two things, in 10 and in 20 days. The lines are ``4.1`` and ``4.2``."""
+    """Settle a dispute and return its path. B makes A two promises, ``4.1`` and ``4.2``, due in 10 and 20 days."""
     path = await dispute(office, B, *others)
     terms = f"保密。\r\n1. {await day_in(office, 10)} pays\r\n2. {await day_in(office, 20)} stops"
     await office.unit(B).post(f"{path}/offer", {"text": terms, "to": [office.units[A]]})
@@ -98,7 +98,7 @@ async def test_pages_and_calendar_show_each_term(office: CaseOffice, pages: Case
         shown = await pages.open(B, page)
         assert (" pays</" in shown, " stops</" in shown) == (True, True), page
     agenda = await office.unit(B).get("/v1/cases-agenda")
-    assert len(in_order(of_unit([agenda], None))) == 2  # the home page
+    assert len(in_order(of_unit([agenda], None))) == 2  # As on the home page.
     items = (await office.public.get(await calendar_of(office.unit(B))))["items"]
     assert [(due["title_zh"], due["article"], len(due["reminders"])) for due in items] == [
         (None, "21", 3)
@@ -215,7 +215,8 @@ async def test_the_writer_is_told_of_a_day_that_never_comes(
     path, warning = await dispute(office, B, text="2099-02-30 is a claim"), "goes into no agenda"
     assert warning not in await pages.open(B, path)
     await office.unit(B).post(f"{path}/offer", {"text": "2099-02-30 pays\n2099-03-01 stops"})
-    assert (await pages.open(B, path)).count(warning) == 2  # at the top, and in the docket
+    # Once at the top of the page and once in the docket.
+    assert (await pages.open(B, path)).count(warning) == 2
 
 
 async def test_a_line_on_a_day_off_is_due_on_the_next_working_day(office: CaseOffice) -> None:

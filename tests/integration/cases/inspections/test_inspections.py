@@ -1,4 +1,4 @@
-"""An inspection from its opening to its last day and beyond (Art. 19)."""
+"""Inspections: opening, answers, reminders and missed deadlines (Art. 19)."""
 
 from typing import Any
 
@@ -16,7 +16,9 @@ ASKED = {**STATEMENT, "provisions": ["art_13"]}
 async def test_who_was_asked_sees_that_it_must_answer_and_the_organ_sees_who_has(
     office: CaseOffice, kind: str
 ) -> None:
-    """A answers, B is silent, and D is not asked. The last day reminds, passes and is listed; a late answer is possible."""
+    """A answers in time, B does not, and D is not asked. After reminders, the inspection is listed as overdue and B
+    answers late.
+    """
     audience: dict[str, Any] = {"kind": "members", "members": [office.units[A], office.units[B]]}
     if kind == "sector":
         asked = [await office.member("venue_operator", scope=Scope.CASES) for _ in range(2)]
@@ -27,7 +29,7 @@ async def test_who_was_asked_sees_that_it_must_answer_and_the_organ_sees_who_has
     path = f"/v1/inspections/{opened['id']}"
 
     async def waits_for(place: int) -> bool | None:
-        """Whether the inspection waits for the unit. None if the unit does not see it."""
+        """Return whether the unit still has to answer, or None if it cannot see the inspection."""
         found = (await office.unit(place).get("/v1/inspections"))["items"]
         due = (await office.unit(place).get("/v1/cases-agenda?mine=true"))["items"]
         waits = {one["id"]: one["must_answer"] for one in found}.get(opened["id"])
@@ -61,7 +63,7 @@ async def test_who_was_asked_sees_that_it_must_answer_and_the_organ_sees_who_has
 
 
 async def test_named_units_do_not_learn_of_each_other(office: CaseOffice) -> None:
-    """Neither from the docket, nor by trying names with the salt or with the filter of the list."""
+    """The other units are not revealed by the docket, by guessing names with the salt, or by the list's filter."""
     own, other = named = [office.units[A], office.units[B]]
     asked = {**ASKED, "audience": {"kind": "members", "members": named}}
     opened = await office.officer().post("/v1/inspections", asked, expect=201)

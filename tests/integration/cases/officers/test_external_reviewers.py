@@ -1,4 +1,4 @@
-"""A person from outside judges one case and sees nothing else, and the matters of an officer who leaves go back."""
+"""An external decision-maker can access only one case, and the matters of an officer who leaves become unassigned."""
 
 from typing import Any
 
@@ -25,7 +25,7 @@ async def sees(caller: Caller, path: str) -> bool:
 
 
 async def calls(office: CaseOffice) -> list[str]:
-    """The addresses that were called so far."""
+    """Run the timer and return the addresses of the external decision-makers notified so far."""
     await office.run_timer("call_outsiders")
     return [one["email"] for one in await office.announced("cases.work.outsider_awaited.v1")]
 

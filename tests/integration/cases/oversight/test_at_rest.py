@@ -32,7 +32,7 @@ REPORTS = 20
 
 
 def forms_of(word: str) -> Iterator[bytes]:
-    """The encodings of a word that can occur in a file: text and base64 at each offset, also as hexadecimal digits."""
+    """Yield the encodings in which a word can occur in a file: text and base64 at each offset, each also in hex."""
     for encoding in ("utf-8", "utf-16-le", "utf-16-be"):
         plain = word.encode(encoding)
         offsets = (base64.b64encode(b"x" * n + plain)[4 if n else 0 : -4] for n in range(3))
@@ -41,12 +41,14 @@ def forms_of(word: str) -> Iterator[bytes]:
 
 
 def places_of(word: str, places: dict[str, bytes]) -> set[str]:
-    """The names of the files that contain a word."""
+    """Return the names of the files that contain the word."""
     return {name for name, content in places.items() if any(f in content for f in forms_of(word))}
 
 
 async def stored_files(server: EmbeddedPostgres) -> dict[str, bytes]:
-    """All files of the server, including its log and write-ahead log, and a dump of the cases database."""
+    """Return all files of the database server, including its log and write-ahead log, and a dump of the cases
+    database.
+    """
     engine = create_async_engine(server.url(), isolation_level="AUTOCOMMIT")
     async with engine.connect() as db:
         await db.execute(text("CHECKPOINT"))
@@ -76,7 +78,7 @@ async def file_reports(app: RunningApp) -> list[str]:
 
 
 async def answer_reports(app: RunningApp, key: X25519PrivateKey) -> set[str]:
-    """Open and answer all reports as the authority. Returns their texts."""
+    """Decrypt and answer all reports as the authority, and return their texts."""
     inspector, opened = app.as_("inspector", Role.AUTHORITY), set()
     first = await inspector.get(PATH)
     second = await inspector.get(f"{PATH}?cursor={first['next_cursor']}")

@@ -19,7 +19,9 @@ TABLES = text("SELECT tablename FROM pg_tables WHERE schemaname = 'public' ORDER
 
 
 async def all_responses(world: World) -> Mapping[tuple[str, Who], Any]:
-    """The responses of all lists and counts of the service for each caller, including the pages for operators."""
+    """Return each caller's responses from all list and count endpoints of the service, including those for
+    operators.
+    """
     paths = document_of(world.apps["cases"])["paths"]
     listing = [
         path for path, operations in paths.items() if "get" in operations and "{" not in path
@@ -35,7 +37,7 @@ async def all_responses(world: World) -> Mapping[tuple[str, Who], Any]:
 
 
 async def all_rows(world: World) -> Mapping[str, Any]:
-    """All rows of the database except the sealed reports."""
+    """Return all rows of the database except the encrypted reports."""
     async with world.database("cases").begin() as tx:
         names = {row[0] for row in await tx.rows(TABLES)} - {"oversight_reports"}
         return {
@@ -45,7 +47,7 @@ async def all_rows(world: World) -> Mapping[str, Any]:
 
 
 async def all_metrics(world: World) -> list[bytes]:
-    """The metrics, without the difference between two clocks, which is never the same."""
+    """Return the metrics except the clock skew, which always varies."""
     lines = (await world.apps["cases"].state.metrics.exposition()).splitlines()
     return [line for line in lines if not line.startswith(b"clock_ahead_seconds")]
 

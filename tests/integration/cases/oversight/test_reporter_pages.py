@@ -1,4 +1,4 @@
-"""A reporter uses nothing but the pages (Art. 24)."""
+"""Filing an oversight report and reading its answer using only the pages (Art. 24)."""
 
 import re
 

@@ -1,4 +1,6 @@
-"""Production without the supervising authority's key: nobody sends a complaint that nobody could open (Art. 24)."""
+"""Production without the supervising authority's key rejects oversight reports, which could never be decrypted
+(Art. 24).
+"""
 
 from collections.abc import AsyncIterator
 from contextlib import aclosing, asynccontextmanager
@@ -40,7 +42,7 @@ def in_production(authority_key: str = "", database_url: str = "") -> Service:
 
 @dataclass
 class Restarted:
-    """``calls``: the paths that the pages have asked the API for."""
+    """The restarted API and pages. ``calls`` lists the API paths that the pages have requested."""
 
     api: RunningApp
     pages: httpx.AsyncClient
@@ -49,7 +51,9 @@ class Restarted:
 
 @asynccontextmanager
 async def restarted(app: RunningApp, authority_key: str = "") -> AsyncIterator[Restarted]:
-    """Production with the data of ``app``. The hub has the settings of its container, which lack the environment."""
+    """Run in production mode on the database of ``app``. As in its container, the hub's settings omit the
+    environment.
+    """
     url = app.app.state.service.settings.database_url.get_secret_value()
     service, calls = in_production(authority_key, url), list[str]()
     async with running(service, MemoryBus(), parts={Part.API}) as api:

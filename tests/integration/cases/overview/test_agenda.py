@@ -1,4 +1,4 @@
-"""What falls due: each caller sees its own part, in the list of cases, on the agenda and in its calendar."""
+"""Each caller sees only their own deadlines in the case list, the agenda and the calendar."""
 
 import secrets
 from datetime import timedelta
@@ -36,7 +36,7 @@ AGENDA, CASES = "/v1/cases-agenda", "/v1/violation-cases"
 
 
 async def a_case(office: CaseOffice, respondent: int, facts: str) -> str:
-    """The path of a new case of the organ."""
+    """Open a violation case as the organ and return its path."""
     allegations = [{**CONDUCT, "facts": facts}]
     opening = {"respondent": office.units[respondent], "text": TEXT, "allegations": allegations}
     opened = await office.officer(3).post(CASES, opening, expect=201)
@@ -49,13 +49,13 @@ async def take(office: CaseOffice, officer: int, case: str) -> None:
 
 
 async def due(caller: Caller, path: str = AGENDA) -> list[tuple[str, str, bool]]:
-    """The kind of each object, the rule and whether it binds the caller."""
+    """Return the resource kind, rule and ``is_mine`` flag of each agenda item."""
     items = (await caller.get(path))["items"]
     return [(i["url"].split("/")[-2], i["rule"].split(".")[1], i["is_mine"]) for i in items]
 
 
 async def calendar_of(caller: Caller) -> str:
-    """The path of a new calendar."""
+    """Create a calendar feed for the caller and return its path."""
     secret = secrets.token_urlsafe(32)
     await caller.ask("PUT", f"{AGENDA}/calendar", {"secret": secret}, expect=204)
     return f"{AGENDA}/calendar/{secret}"
@@ -120,7 +120,9 @@ async def test_the_agenda_shows_neither_reporters_nor_hidden_cases(office: CaseO
 async def everything(
     office: CaseOffice, caller: Caller, calendar: str
 ) -> tuple[list[Any], list[str]]:
-    """All that a caller can read or count about dates: lists in each order, agenda, calendar, and what officers are told."""
+    """Return the caller's date-related responses (sorted lists, agenda, calendar) and the officers' morning
+    reminders.
+    """
     queries = ("", "?sort=last_day", "?mine=true", "?unassigned=true", "?overdue=true")
     lists = [f"/v1/{kind}{query}" for kind in KINDS for query in queries]
     agendas = [AGENDA, f"{AGENDA}?mine=true", f"{AGENDA}?limit=1"]
@@ -138,7 +140,7 @@ async def everything(
 async def test_nothing_that_has_a_date_gives_a_hidden_matter_away(
     office: CaseOffice, who: str
 ) -> None:
-    """Everything reads the same before and after a report, the case that follows from it, and its last days."""
+    """The responses do not change when a report is filed, or when a case with deadlines is opened from it."""
     callers = {
         "respondent": office.unit(B),
         "third member": office.unit(C),
@@ -165,7 +167,7 @@ async def test_nothing_that_has_a_date_gives_a_hidden_matter_away(
     await take(office, 2, f"{CASES}/{opened['case_id']}")
     now, told_now = await everything(office, caller, calendar)
     assert now == before
-    if who == "recused officer":  # officers share an inbox, so nobody is told
+    if who == "recused officer":  # Officers share an inbox, so none of them is notified.
         assert told_now == told
     assert (await office.officer(2).get(f"{CASES}/{opened['case_id']}"))["reports"] == [filed["id"]]
 
@@ -194,10 +196,10 @@ async def test_an_inspection_reminds_only_those_who_have_not_answered(office: Ca
 
 
 async def test_an_agenda_is_read_page_by_page(office: CaseOffice) -> None:
-    """What ends at the same instant stays together."""
+    """Items with the same deadline stay on the same page."""
     for day, place in enumerate((A, B, C, D)):
         await a_case(office, place, "一")
-        if day != 1:  # the second and the third case end together
+        if day != 1:  # The second and third case have the same deadline.
             await office.days(1)
     found, after = [], ""
     for _ in range(4):
@@ -227,7 +229,7 @@ async def test_a_calendar_needs_a_secret_and_tells_no_facts(office: CaseOffice) 
 
 async def test_officers_are_told_in_the_morning_but_not_of_hidden_files(office: CaseOffice) -> None:
     async def told(days: int) -> list[str]:
-        """The roles that are told at half past nine in some days, after two runs of the timer."""
+        """Run the timer twice at 9:30, ``days`` days from now, and return the notified roles."""
         async with office.database.begin() as tx:
             tx.now = morning_of(tx.today + timedelta(days=days), tx.zone) + HALF_AN_HOUR
             await tell_officers(tx)

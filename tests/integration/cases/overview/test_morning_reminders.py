@@ -1,4 +1,4 @@
-"""Nothing that waits is forgotten: it is in an agenda, and those who can act hear of it in the morning."""
+"""Pending work appears in an agenda, and the responsible officers get a morning reminder."""
 
 from datetime import date, timedelta
 from typing import Any
@@ -16,14 +16,16 @@ MISSING = "cases.work.mediator_missing.v1"
 
 
 class OfficeClock(TestClock):
-    """The test clock over a service without a relay, whose events stay in the outbox."""
+    """A test clock for a service without a relay, whose events stay in the outbox."""
 
     async def settle(self) -> None:
-        """There is nothing to wait for."""
+        """Do nothing, because no events are delivered."""
 
 
 async def told(office: CaseOffice, days: int, role: str = "case_officer") -> list[int]:
-    """Advance the clock in one step. Returns after how many days ``role`` heard that work waits, without today."""
+    """Advance the clock by ``days`` in one step. Return the days on which ``role`` was reminded, as offsets after
+    today.
+    """
     clock = OfficeClock([Timed(office.service, office.database)])
     async with office.database.begin() as tx:
         now, today = tx.now, tx.today
@@ -35,7 +37,7 @@ async def told(office: CaseOffice, days: int, role: str = "case_officer") -> lis
 
 
 async def waiting(office: CaseOffice, officer: int) -> list[tuple[str, str]]:
-    """What the home page of an officer shows."""
+    """Return the rule and ``then`` value of each task on an officer's home page."""
     items = (await office.officer(officer).get("/v1/cases-agenda?mine=true&overdue=true"))["items"]
     return [(item["rule"].removeprefix("violation."), item["then"]) for item in items]
 
@@ -58,13 +60,13 @@ async def test_the_morning_notice_counts_what_somebody_works_on(office: CaseOffi
     await (await Case.opened(office)).serve()
     mediator = office.app.as_("a mediator", Role.MEDIATOR)
     await mediator.post(f"{await a_mediation(office)}/assignment", NO_CONFLICT)
-    assert await told(office, 14) == [1, 8, 9, 12]  # 9: after the reminder to the respondent
+    assert await told(office, 14) == [1, 8, 9, 12]  # Day 9 follows the reminder to the respondent.
     assert {39, 43, 46} <= set(await told(office, 47, "mediator"))
     assert await office.announced(MISSING) == []
 
 
 async def test_the_timer_rests_after_a_morning(office: CaseOffice) -> None:
-    """Otherwise it would ask every minute, and ``gongyue check`` would call it late."""
+    """Otherwise the timer would poll every minute, and ``gongyue check`` would report it as late."""
     await Case.opened(office)
     assert await told(office, 2) == [1]
     assert await seconds_until_due(next_morning_at, office.app.database) > 0
@@ -78,7 +80,8 @@ async def test_a_tip_has_a_last_day_and_stays_until_somebody_decides(office: Cas
     assert await told(office, 16) == [1, 8, 12, 15, 16]
     assert len(await told(office, 21)) == 3
     assert await waiting(office, 2) == [("screening_term", "waiting")] * 2
-    assert (await office.officer(2).get("/v1/cases-agenda"))["items"] == []  # only on request
+    # Overdue items are listed only on request.
+    assert (await office.officer(2).get("/v1/cases-agenda"))["items"] == []
     await office.officer(2).post(f"/v1/reports/{tip['id']}/refusal", STATEMENT, headers=LATEST)
     assert await waiting(office, 2) == [("screening_term", "waiting")]
 

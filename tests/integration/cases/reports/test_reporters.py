@@ -1,4 +1,4 @@
-"""What the organ and a reporter tell each other about a report (Art. 22)."""
+"""Communication between the organ and a reporter about a report (Art. 22)."""
 
 from typing import Any
 
@@ -13,7 +13,7 @@ SENDER = {"name": "王芳", "postal_address": "示例街1号"}
 
 
 async def a_report(office: CaseOffice, caller: Any, **more: Any) -> str:
-    """The path of a new report about the unit C."""
+    """File a report about the unit C and return its path."""
     allegations = [{**CONDUCT, "citation": "第十三条"}]
     body = {"respondent": office.units[C], "text": TEXT, "allegations": allegations, **more}
     return f"/v1/reports/{(await caller.post('/v1/reports', body, expect=201))['id']}"
@@ -22,7 +22,9 @@ async def a_report(office: CaseOffice, caller: Any, **more: Any) -> str:
 async def test_the_organ_asks_the_reporter_who_adds_evidence_and_reads_the_result(
     office: CaseOffice,
 ) -> None:
-    """Only the organ and the reporter read this, also after the case was opened. The answer names the result."""
+    """Only the organ and the reporter can read the exchange, even after the case is opened. The answer cites the
+    result.
+    """
     reporter, officer = office.unit(A), office.officer(1)
     path = await a_report(office, reporter)
     await officer.post(f"{path}/question", {"text": "何时发生？"})
@@ -51,7 +53,7 @@ async def test_the_organ_asks_the_reporter_who_adds_evidence_and_reads_the_resul
 
 
 async def test_a_question_that_nobody_can_read_is_refused(office: CaseOffice) -> None:
-    """An officer has entered what stood in the press."""
+    """An officer has recorded the report from the press, so there is no reporter to ask."""
     path = await a_report(office, office.officer())
     assert (await office.officer().post(f"{path}/response", STATEMENT, expect=403))[
         "code"

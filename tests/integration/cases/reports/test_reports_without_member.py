@@ -1,4 +1,4 @@
-"""Reports by callers who do not say for which member they act (Art. 22)."""
+"""Reports filed without the ``Gongyue-Member`` header (Art. 22)."""
 
 from typing import Any
 
@@ -26,7 +26,9 @@ def capacities(filed: Any) -> list[tuple[str, str | None]]:
 async def test_the_only_member_that_the_caller_represents_is_the_reporter(
     office: CaseOffice,
 ) -> None:
-    """It has the screening term and the answers of a member, and reads its evidence, with and without the header."""
+    """The report has a member's screening deadline. The member can read it and its evidence with or without the
+    header.
+    """
     sub = f"rep of {office.units[A]}"
     evidence, filed = await report(office.app.as_(sub), office.units[B])
     assert ("reporter", office.units[A]) in capacities(filed)
@@ -39,7 +41,7 @@ async def test_the_only_member_that_the_caller_represents_is_the_reporter(
 
 
 async def test_a_report_about_the_own_unit_stays_hidden_from_the_unit(office: CaseOffice) -> None:
-    """The same for any report of a representative who says that it acts for no member."""
+    """The same applies to any report by a representative who explicitly acts for no member."""
     person = f"rep of {office.units[A]}"
     private = office.app.as_(person, member="none")
     await office.appoint(A, "colleague")
@@ -55,7 +57,7 @@ async def test_a_report_about_the_own_unit_stays_hidden_from_the_unit(office: Ca
 
 
 async def test_who_represents_several_members_is_asked_for_which_one(office: CaseOffice) -> None:
-    """A person keeps what it reported before it had a mandate."""
+    """A person keeps access to reports filed before receiving a mandate."""
     person = office.app.as_("person")
     _, tip = await report(person, office.units[C])
     await office.appoint(A, "person")

@@ -1,4 +1,4 @@
-"""What members must no longer read of a published result: a blocked text, and the unit of an annulled one."""
+"""Hiding parts of a published result from members: a blocked text, and the unit of an annulled result."""
 
 from typing import Any
 

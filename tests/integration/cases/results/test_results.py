@@ -1,4 +1,4 @@
-"""Finding earlier decisions (Art. 22)."""
+"""Searching published case results (Art. 22)."""
 
 import pytest
 
@@ -13,7 +13,7 @@ LONG = "经查，该单位未经许可使用其他单位的数据，违反第十
 
 @pytest.fixture
 async def found(office: CaseOffice) -> CaseOffice:
-    """The results 1 (a circular with a summary) and 2 (no breach)."""
+    """An office with two published results: 1 (a circular, with a summary) and 2 (no breach)."""
     circular, clear = await Case.opened(office), await Case.opened(office)
     await circular.decide("circular")
     short = {"zh": "抓取数据须经许可。", "en": "Scraping needs a permission."}

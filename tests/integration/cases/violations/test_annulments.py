@@ -1,4 +1,4 @@
-"""Where cancellations, reopenings and cases that wait meet (Art. 23)."""
+"""Interactions between cancellations, reopenings and suspended cases (Art. 23)."""
 
 from datetime import date
 

@@ -1,4 +1,4 @@
-"""The amendments service hears that members have been judged by the text, so that no import replaces it (Art. 27)."""
+"""The amendments service is notified once a case has applied the text, so that no import can replace it (Art. 27)."""
 
 from tests.support.a_case import Case
 from tests.support.case_office import CaseOffice

@@ -1,4 +1,4 @@
-"""Mistakes of officers that can be put right, and who may judge a case (Art. 22, 23)."""
+"""Correcting officers' mistakes, and which officers may decide a case (Art. 22, 23)."""
 
 from datetime import date, timedelta
 from typing import Any
@@ -18,7 +18,7 @@ A, B, D = 0, 1, 3
 
 
 async def present(case: Case, capacity: str) -> list[str]:
-    """The officers who have this capacity now."""
+    """Return the officers who currently hold this capacity in the case."""
     shown = await case.office.officer(5).get(case.path)
     return [
         participant["subject"]["sub"]
@@ -39,7 +39,9 @@ async def test_an_investigator_who_was_ill_takes_the_case_back(office: CaseOffic
 async def test_a_case_opened_by_mistake_ends_unseen_and_its_report_is_screened_again(
     office: CaseOffice,
 ) -> None:
-    """Another officer ends it. Before the service, the respondent never learns of it and nothing is published."""
+    """A second officer discontinues the case. As it was not served, the respondent never sees it and nothing is
+    published.
+    """
     report = await a_report(office, office.unit(A))
     opening = {**STATEMENT, "allegations": [CONDUCT]}
     opened = await office.officer(5).post(f"{report}/opening", opening, headers=LATEST)
@@ -76,7 +78,7 @@ async def test_the_end_of_a_case_that_was_served_is_published_without_a_name(
 
 
 async def test_two_cases_about_the_same_facts_are_joined(office: CaseOffice) -> None:
-    """The case that continues answers the reports of both. An officer who was challenged in one sees neither."""
+    """The remaining case answers the reports of both. An officer who was challenged in one case sees neither."""
     report = await a_report(office, office.unit(A))
     opening = {**STATEMENT, "allegations": [CONDUCT]}
     opened = await office.officer(6).post(f"{report}/opening", opening, headers=LATEST)
@@ -114,7 +116,7 @@ async def test_two_cases_about_the_same_facts_are_joined(office: CaseOffice) -> 
 
 
 async def test_a_recusal_from_the_wrong_unit_is_taken_back_with_a_trace(office: CaseOffice) -> None:
-    """The officer works on, and colleagues read the reason in the next case that the officer takes on."""
+    """The officer stays on the case, and colleagues see the reason in the next case that the officer takes on."""
     case = await Case.opened(office)
     await case.take(1, "investigator")
     officer = office.officer(1)
@@ -138,7 +140,7 @@ async def test_a_recusal_from_the_wrong_unit_is_taken_back_with_a_trace(office: 
 
 
 async def test_another_mediator_can_follow_one_with_a_conflict(office: CaseOffice) -> None:
-    """And the first one does not take the dispute back when somebody else has it (Art. 21)."""
+    """Withdrawing the recusal does not return the dispute to the first mediator once it is reassigned (Art. 21)."""
     filed = {"parties": [office.units[B]], "text": "争议。"}
     dispute = await office.unit(A).post("/v1/disputes", filed, expect=201)
     path = f"/v1/disputes/{dispute['id']}"
@@ -218,7 +220,7 @@ async def test_a_unit_that_left_before_its_cancellation_is_not_shown_as_cancelle
 
 
 async def leave_before_the_cancellation(office: CaseOffice, case_id: str) -> None:
-    """Tell the service what membership announces when a unit had left first."""
+    """Apply the membership service's event that the unit withdrew before its cancellation."""
     async with office.database.begin() as tx:
         await enter_effect(tx, case_id, Effect("moot", ended_by="withdrawn"))
 

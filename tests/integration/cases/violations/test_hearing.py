@@ -1,4 +1,4 @@
-"""The respondent has the whole of its terms, and can ask for more time (Art. 22, 23)."""
+"""The respondent gets the full time to respond, and can request an extension (Art. 22, 23)."""
 
 from datetime import date, timedelta
 from typing import Any
@@ -22,7 +22,7 @@ async def case(office: CaseOffice) -> Case:
 
 
 async def test_a_statement_does_not_end_the_terms_of_the_respondent(case: Case) -> None:
-    """Each stage waits for the last day: findings, decision and reconsideration."""
+    """Findings, decision and reconsideration must each wait until the deadline has passed."""
     stages: list[tuple[int, str, str, str, Any]] = [
         (1, "investigator", "response", "findings", FINDINGS),
         (2, "decider", "hearing", "decision", DECISION),
@@ -58,12 +58,12 @@ async def test_a_statement_before_a_new_service_does_not_hide_later_silence(case
 
 
 def later(day: str, days: int) -> str:
-    """The day that is ``days`` after ``day``."""
+    """Return the date ``days`` days after ``day``."""
     return (date.fromisoformat(day) + timedelta(days=days)).isoformat()
 
 
 async def asked_for(case: Case, days: int, expect: int = 200) -> str:
-    """The first last day of the response, after which the respondent has asked for more days."""
+    """Request an extension of ``days`` days as the respondent, and return the original deadline."""
     due_on, _ = await case.term("response")
     until = {"deadline": RESPONSE, "until": later(due_on, days)}
     await case.do(case.unit, "extension-request", {**STATEMENT, **until}, expect)
@@ -71,7 +71,7 @@ async def asked_for(case: Case, days: int, expect: int = 200) -> str:
 
 
 async def test_silence_of_the_organ_gives_the_respondent_the_time_it_asked_for(case: Case) -> None:
-    """The organ cannot make findings on the first last day, although it has not answered."""
+    """While the request is unanswered, the organ cannot make findings at the original deadline."""
     due_on = await asked_for(case, 14)
     await case.office.days(16)
     assert await case.term("response") == (later(due_on, 14), "running")
@@ -81,7 +81,7 @@ async def test_silence_of_the_organ_gives_the_respondent_the_time_it_asked_for(c
 
 
 async def test_a_refused_respondent_has_as_much_time_as_when_it_asked(case: Case) -> None:
-    """The organ refuses on the first last day, when the respondent had 15 days left."""
+    """The organ refuses at the original deadline. The respondent had 15 days left when it asked."""
     due_on = await asked_for(case, 30)
     await case.office.days(14)
     refusal = {"text": "材料已齐。", "deadline": RESPONSE}

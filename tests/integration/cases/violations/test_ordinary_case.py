@@ -1,6 +1,6 @@
-"""An ordinary case stays as simple as it is: what is rare is offered only when it applies.
+"""The pages of an ordinary case stay simple: rare actions are offered only when they apply.
 
-``ordinary_case.txt`` lists all buttons and fields. Whoever adds one there adds it to every case of every association.
+``ordinary_case.txt`` lists all buttons and fields. Anything added there appears in every case of every association.
 """
 
 import re
@@ -31,7 +31,7 @@ FIELD = re.compile(r'<(?:input(?! type="hidden")|select|textarea|button)[^>]* na
 
 
 class Seen:
-    """The buttons of each page at each step, and the fields of the forms to which they lead."""
+    """Collects the buttons of each page at each step, and the fields of the forms that they open."""
 
     def __init__(self, pages: CasePages) -> None:
         self._pages = pages
@@ -39,7 +39,7 @@ class Seen:
         self._fields: dict[str, list[str]] = defaultdict(list)
 
     async def at(self, step: str, path: str, *names: str) -> None:
-        """Open a page as these people, or as all. Each form is opened once a step."""
+        """Record a page as seen by the people ``names``, by default by all. Each form is opened once per step."""
         opened, alike = set(), defaultdict(list)
         for name in names or PEOPLE:
             answer = await self._pages.ask(PEOPLE[name], "GET", path)
@@ -62,7 +62,7 @@ class Seen:
         known += [field for field in dict.fromkeys(FIELD.findall(form)) if field not in known]
 
     def lines(self) -> list[str]:
-        """The list, in the form of the file."""
+        """Return the collected buttons and fields in the format of ``ordinary_case.txt``."""
         forms = (f"{form}: {' '.join(fields)}" for form, fields in sorted(self._fields.items()))
         return ["# Buttons", *self._buttons, "", "# Fields", *forms]
 
@@ -70,7 +70,7 @@ class Seen:
 async def test_an_ordinary_case_shows_only_the_listed_buttons_and_fields(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    """A member reports one breach. It ends in a circular, which nobody contests."""
+    """A member reports one breach. The case ends in a circular, which is not contested."""
     seen = Seen(pages)
     await seen.at("no report", "/v1/reports", "reporter", "opener")
     await seen.at("no case", "/v1/violation-cases", "respondent", "opener")

@@ -1,6 +1,7 @@
-"""Cases that other self-regulators have had, retold with invented companies (Art. 22, 23).
+"""Cases from other self-regulatory bodies, adapted with fictional companies (Art. 22, 23).
 
-The association has two measures. Where another one orders a correction, an audit or a refund, a line with a day stands for it.
+The association has only two measures. A correction, audit or refund ordered by another body is modeled as a watched
+day.
 """
 
 from datetime import date, timedelta
@@ -21,7 +22,7 @@ TWO_CLAUSES = [{**CONDUCT, "provision": "art_9"}, CONDUCT]
 
 
 async def complaint(office: CaseOffice, by: Caller, about: int = C, **more: Any) -> str:
-    """The path of a new report."""
+    """File a report and return its path."""
     cited = [{**CONDUCT, "citation": "第十三条"}]
     body = {**STATEMENT, "respondent": office.units[about], "allegations": cited, **more}
     return f"/v1/reports/{(await by.post('/v1/reports', body, expect=201))['id']}"
@@ -36,7 +37,7 @@ async def case_from(office: CaseOffice, report: str, *alleged: Any, about: int =
 
 
 async def ruled(case: Case, *found: Any, answer: str = "说明。", **decision: Any) -> Any:
-    """The company answers at once, and the decider publishes. Returns the result."""
+    """Run the case through to publication, with immediate responses from the company, and return the result."""
     await case.serve()
     await case.do(case.unit, "response", {**HEARD, "text": answer})
     await case.as_officer(1, "findings", {**FINDINGS, "findings": found or [finding(1)]})
@@ -61,7 +62,7 @@ async def in_days(office: CaseOffice, days: int) -> date:
 
 
 async def to_do(caller: Caller) -> list[str]:
-    """The last words of the watched lines in an agenda."""
+    """Return the last word of each watched day in the caller's agenda."""
     items = (await caller.get("/v1/cases-agenda?mine=true&overdue=true&days=366"))["items"]
     return [due["title_zh"].split()[-1] for due in items if due["rule"] == "watched_day"]
 
@@ -86,7 +87,7 @@ async def test_three_of_eight_claims_in_an_advertisement_mislead(office: CaseOff
 
 
 async def test_a_paper_prints_its_correction_late_and_too_small(office: CaseOffice) -> None:
-    """The Harbour Post must correct a report. It misses the day, and only its second try is good enough."""
+    """The Harbour Post must correct an article. It misses the deadline, and only its second attempt is accepted."""
     case, day = await Case.opened(office), await in_days(office, 8)
     await ruled(case, text=f"报道失实。\n{day} correction")
     assert await to_do(case.unit) == ["correction"]
@@ -102,7 +103,9 @@ async def test_a_paper_prints_its_correction_late_and_too_small(office: CaseOffi
 
 
 async def test_one_of_two_clauses_is_a_breach_after_all(office: CaseOffice) -> None:
-    """Pine Pharma was cleared. The complainant cannot ask for a review, but an officer who agrees with it can reopen."""
+    """Pine Pharma was cleared. The complainant cannot ask for a review, but an officer who agrees with it can
+    reopen.
+    """
     rival = office.unit(RIVAL)
     report = await complaint(office, rival)
     case = await case_from(office, report, *TWO_CLAUSES)
@@ -135,7 +138,7 @@ async def test_three_sites_carry_one_story_and_each_gets_its_own_ruling(office: 
 
 
 async def test_an_employee_reports_and_the_company_reports_itself(office: CaseOffice) -> None:
-    """Both are asked and answered. Pine Pharma never learns of its employee."""
+    """Both reporters get a question and an answer. Pine Pharma never sees its employee's report."""
     employee, company = office.app.as_("chen@home.example"), office.unit(C)
     reports = {author: await complaint(office, author) for author in (employee, company)}
     for author, report in reports.items():
@@ -169,7 +172,7 @@ async def test_a_result_about_a_vexatious_complaint_does_not_name_its_victim(
 
 
 async def test_one_report_leads_to_cases_against_a_firm_and_its_sister(office: CaseOffice) -> None:
-    """Both Granite companies promise to mend their ways, and are judged on one day."""
+    """Both Granite companies promise to improve their controls, and are judged on the same day."""
     rival, day = office.unit(RIVAL), await in_days(office, 180)
     report = await complaint(office, rival)
     first = await case_from(office, report)
@@ -184,7 +187,7 @@ async def test_one_report_leads_to_cases_against_a_firm_and_its_sister(office: C
 
 
 async def test_a_withdrawn_complaint_clears_nobody(office: CaseOffice) -> None:
-    """Two companies make peace. Members read that the case ended without findings, and no name."""
+    """Two companies settle. The published result has no findings and names no unit."""
     report = await complaint(office, office.unit(RIVAL))
     case = await case_from(office, report)
     await case.serve()
@@ -196,7 +199,7 @@ async def test_a_withdrawn_complaint_clears_nobody(office: CaseOffice) -> None:
 
 
 async def test_two_audits_are_watched_long_after_the_case(office: CaseOffice) -> None:
-    """Northlight Medical is audited twice. It fails the first audit, which gets a new day."""
+    """Northlight Medical is audited twice. It fails the first audit, which is rescheduled."""
     case, officer = await Case.opened(office), office.officer(2)
     first, second, again = [await in_days(office, days) for days in (90, 270, 150)]
     await ruled(case, text=f"接受审计：\n1. {first} spring\n2. {second} autumn")
@@ -227,7 +230,9 @@ async def test_three_experts_hear_an_appeal_that_succeeds_in_part(office: CaseOf
 
 
 async def test_51_customers_complain_about_one_charge(office: CaseOffice) -> None:
-    """Bluebell Mobile answers once and promises a refund. Each customer gets an answer, and reads no other complaint."""
+    """Bluebell Mobile answers once and promises a refund. Each customer gets an answer, and reads no other
+    complaint.
+    """
     customers = [office.app.as_(f"customer {number}") for number in range(51)]
     reports = [await complaint(office, customer) for customer in customers]
     case, officer = await case_from(office, reports[0]), office.officer(5)

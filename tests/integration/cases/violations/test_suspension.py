@@ -1,4 +1,4 @@
-"""A case waits for the police, a court or an authority."""
+"""Suspending a case pending the police, a court or an authority."""
 
 from datetime import date, timedelta
 from typing import Any
@@ -130,7 +130,8 @@ async def test_a_decided_case_and_its_reconsideration_wait_too(office: CaseOffic
     assert (await case.take(3, "reviewer"))["next_action"] is None
     confirmed = {**STATEMENT, "outcome": "confirmed"}
     await case.as_officer(3, "reconsideration", confirmed, expect=409)
-    assert await told(office, 21) == [1, 13, 17, 20]  # the news, and then the day to look again
+    # Day 1 reports the new activity, and the others remind of the end of the suspension.
+    assert await told(office, 21) == [1, 13, 17, 20]
     await case.as_officer(3, "reconsideration", confirmed)
 
 

@@ -1,4 +1,4 @@
-"""A backup during operation, restored into new databases."""
+"""Backing up running services and restoring the backup into new databases."""
 
 import asyncio
 from collections.abc import Sequence
@@ -25,13 +25,13 @@ from tests.support.world import Who, World, fresh_services, running_world
 pytestmark = pytest.mark.slow
 
 LOST = text("UPDATE outgoing_events SET published_at = coalesce(published_at, now())")
-"""The broker has the events, and loses them before they are consumed."""
+"""Marks all events as published, as if the broker had lost them before they were consumed."""
 
 ROSTERS = ("amendments", "cases", "notifications")
 
 
 def on_empty_databases(postgres: TestPostgres, services: Sequence[Service]) -> list[Service]:
-    """The services with new databases that have no tables."""
+    """Return copies of the services that use new databases without tables."""
     moved = []
     for service in services:
         url = SecretStr(postgres.clone("empty", lambda _: None))
@@ -41,7 +41,7 @@ def on_empty_databases(postgres: TestPostgres, services: Sequence[Service]) -> l
 
 
 async def digests(world: World) -> dict[str, str | None]:
-    """The digest of the register, and of each roster."""
+    """Return the digests of the register and of each roster, by service."""
     found = {}
     for service in ("membership", *ROSTERS):
         async with world.database(service).read() as db:
@@ -52,7 +52,7 @@ async def digests(world: World) -> dict[str, str | None]:
 async def test_a_backup_during_operation_is_restored_with_equal_rosters(
     postgres: TestPostgres, tmp_path: Path
 ) -> None:
-    """Events that were on their way are lost with the broker. They arrive again after the restoration."""
+    """Events in transit are lost with the broker. They are delivered again after the restore."""
     fresh = await asyncio.to_thread(fresh_services, postgres)
     services = on_empty_databases(postgres, fresh)
     for service in services:
@@ -67,7 +67,7 @@ async def test_a_backup_during_operation_is_restored_with_equal_rosters(
         await acceding
         then = (await world.as_(Who.PUBLIC).get("/v1/register"))["members_count"]
     async with running_world(services, parts={Part.API}) as world:
-        world._draw.seed(8)  # other units than before
+        world._draw.seed(8)  # Generate different units than before.
         await accede(world, 2)
         async with world.database("membership").begin() as tx:
             await tx.run(LOST)
@@ -89,7 +89,7 @@ async def test_a_backup_during_operation_is_restored_with_equal_rosters(
 
 
 async def accede(world: World, count: int) -> None:
-    """Let new units accede one after the other."""
+    """Add ``count`` new members, one after the other."""
     for _ in range(count):
         await world.member(Who.LEGAL)
 
@@ -97,7 +97,7 @@ async def accede(world: World, count: int) -> None:
 async def test_a_backup_is_a_recorded_act_and_its_age_a_metric(
     postgres: TestPostgres, tmp_path: Path
 ) -> None:
-    """As long as there was none, the age is that of the association's first act."""
+    """Until the first backup, the age is that of the oldest audit log entry."""
     membership, *_ = await asyncio.to_thread(reopened, postgres, FILES[0])
     async with running(membership, MemoryBus(), parts={Part.API}) as app:
 

@@ -1,4 +1,4 @@
-"""The keys that the data of a backup need: named when it is made, and compared before anything is restored."""
+"""A backup lists the keys that its data needs, and a restore compares them before it changes anything."""
 
 import re
 import secrets
@@ -28,7 +28,7 @@ EXAMPLE = FILES[0]
 
 @pytest.fixture
 def keys(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> dict[str, str]:
-    """The keys of a deployment, which are set for the command."""
+    """The keys of a deployment, set as environment variables for the command."""
     public = public_half(make_key(tmp_path / "authority.pem"))
     values = dict(
         zip(SETTINGS, (public, secrets.token_hex(32), secrets.token_hex(32)), strict=True)
@@ -66,7 +66,7 @@ def test_other_keys_are_noticed_before_anything_is_restored(
         assert refused.exit_code == 1
         assert f"The backup was made with another value of {name}, so nothing" in refused.output
     assert {value(url, COUNT) for url in empty.values()} == {0}
-    for name in SETTINGS:  # replaced since the backup, and still there behind the new one
+    for name in SETTINGS:  # Rotate the keys: the old key is still listed after the new one.
         monkeypatch.setenv(name, f"{secrets.token_hex(32)},{keys[name]}")
     with monkeypatch.context() as changed:
         changed.setenv("CASES_AUTHORITY_KEY", secrets.token_hex(32))
@@ -129,7 +129,7 @@ def folders(tmp_path: Path) -> Iterator[list[Path]]:
     made = [tmp_path / "first", tmp_path / "second"]
     yield made
     for folder in made:
-        if (folder / "postgres").is_symlink():  # the files are elsewhere if the test runs as root
+        if (folder / "postgres").is_symlink():  # The files are elsewhere if the test runs as root.
             subprocess.run(["rm", "-rf", (folder / "postgres").resolve()], check=True)
 
 

@@ -1,4 +1,4 @@
-"""The list of deletions beside the backups and in the place of a small server, and the last day of a backup."""
+"""The deletion list, next to the backups and in a small server's off-site storage, and the retention of backups."""
 
 import asyncio
 import json
@@ -154,7 +154,7 @@ class _Keeper(asyncssh.SSHServer):
 
 @pytest.fixture
 async def place(tmp_path: Path) -> AsyncIterator[Place]:
-    """An SFTP server whose files are in ``away``."""
+    """Off-site storage on an SFTP server whose root is the folder ``away``."""
     key = asyncssh.generate_private_key("ssh-ed25519")
     (tmp_path / "away").mkdir()
     files = partial(asyncssh.SFTPServer, chroot=bytes(tmp_path / "away"))
