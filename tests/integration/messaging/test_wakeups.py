@@ -25,7 +25,7 @@ LISTENERS = (
 
 
 class Processes:
-    """One database, opened as the API process and as the relay process open it."""
+    """Two connection pools to one database, simulating the API process and the relay process."""
 
     def __init__(self, answering: Database, relaying: Database) -> None:
         self.answering = answering
@@ -35,7 +35,7 @@ class Processes:
 
 @pytest.fixture
 def impatient(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Processes check their connection for wake-ups often."""
+    """Shorten the interval and timeout of the health check on the wake-up connection."""
     monkeypatch.setattr(wakeups, "LOOK_SECONDS", 0.2)
     monkeypatch.setattr(wakeups, "ANSWER_SECONDS", 0.2)
 
@@ -57,7 +57,7 @@ async def commit_something(database: Database) -> None:
 
 
 async def nothing_due() -> None:
-    """What a worker finds that has nothing to do."""
+    """Report that the worker has no scheduled work."""
 
 
 async def woken(alarm: Alarm) -> None:
@@ -137,7 +137,7 @@ async def test_rollback_does_not_wake_the_relay(processes: Processes) -> None:
 
 
 async def test_workers_wake_when_the_clock_of_the_machine_jumps(processes: Processes) -> None:
-    """So does a machine that was suspended: its clock jumps when it resumes."""
+    """The clock also jumps when a suspended machine resumes."""
     clock = {"ahead": 0.0}
     time = asyncio.get_running_loop().time
     watching = processes.answering.wakeups

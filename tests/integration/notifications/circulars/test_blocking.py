@@ -1,4 +1,4 @@
-"""What a block erases, and what it leaves as it is."""
+"""Blocking a circular erases its text but keeps the public log verifiable."""
 
 import base64
 import hashlib

@@ -35,7 +35,7 @@ async def test_a_draft_is_invisible_to_members_until_it_is_issued(office: Office
 
 
 async def test_members_do_not_see_editorial_fields(office: Office) -> None:
-    """The audience is one of them: a named member does not see which other members are named."""
+    """The list of addressees is one of these fields, so a member cannot see the other addressees."""
     unit, other = await office.member(), await office.member()
     issued = await office.issue(audience=to_members(unit, other))
     await office.act(issued, "/correction", expect=201)

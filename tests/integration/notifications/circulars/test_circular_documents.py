@@ -21,7 +21,6 @@ async def attach(office: Office, circular: dict[str, Any], title: str, content: 
 
 
 async def issue(office: Office, circular: dict[str, Any]) -> dict[str, Any]:
-    """Issue a draft."""
     issued: dict[str, Any] = await office.secretary.post(
         f"{path_of(circular)}/issue", headers=if_match(circular)
     )

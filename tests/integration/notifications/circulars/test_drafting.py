@@ -225,7 +225,7 @@ async def test_repeating_an_idempotency_key_creates_one_draft(office: Office) ->
 async def test_concurrent_actions_on_a_circular_and_its_correction_do_not_deadlock(
     office: Office,
 ) -> None:
-    """One request succeeds, and the others are refused."""
+    """One request succeeds, and the others are rejected."""
     await office.member()
     issued = await office.issue()
     correction = await office.act(issued, "/correction", expect=201)

@@ -115,7 +115,7 @@ async def test_issuing_is_refused_while_the_roster_is_rebuilt(office: Office) ->
 
 
 async def test_issuing_to_units_that_are_not_members_is_refused(office: Office) -> None:
-    """The refusal names their positions in the request and does not repeat their ids."""
+    """The error points to their positions in the request and does not echo their ids."""
     stays, leaves = await office.member(), await office.member()
     draft = await office.draft(audience=to_members(UNKNOWN_UNIT, stays, leaves))
     await office.end(leaves)

@@ -96,7 +96,7 @@ async def test_circulars_locked_by_another_process_are_skipped(office: Office) -
 
 
 async def test_a_scheduled_circular_goes_to_those_who_are_left(office: Office) -> None:
-    """The secretary is told who did not get it."""
+    """The secretary is notified of the skipped addressees."""
     stays, leaves = await office.member(), await office.member()
     await _schedule(office, timedelta(hours=1), audience=to_members(stays, leaves))
     await office.end(leaves)
@@ -112,7 +112,7 @@ async def test_a_scheduled_circular_goes_to_those_who_are_left(office: Office) -
 
 
 async def test_a_wrong_id_among_the_addressees_stops_no_scheduled_circular(office: Office) -> None:
-    """The secretary is told of it like of a unit that has left."""
+    """The unknown id is reported to the secretary in the same way as a former member."""
     unit, unknown = await office.member(), new_id("mem")
     await _schedule(office, timedelta(hours=1), audience=to_members(unknown, unit))
     await _schedule(office, timedelta(hours=1))
@@ -128,7 +128,7 @@ async def test_a_wrong_id_among_the_addressees_stops_no_scheduled_circular(offic
 async def test_a_scheduled_circular_that_is_refused_keeps_all_its_addressees(
     office: Office,
 ) -> None:
-    """The service was down until after the last day for acknowledgements, and a unit has left."""
+    """The service was down until after the acknowledgement deadline, and one addressee left in the meantime."""
     stays, leaves = await office.member(), await office.member()
     async with office.database.begin() as tx:
         last_day = tx.today + timedelta(days=3)

@@ -28,7 +28,7 @@ KEYS = "a2V5IGZvciB0aGUgdGVzdHMgb2YgZGVsaXZlcmluZy4="
 
 @pytest.fixture
 def service(service: Service) -> Service:
-    """Notifications with settings that allow webhooks to loopback addresses over plain HTTP."""
+    """The notifications service, configured to allow webhooks to loopback addresses over plain HTTP."""
     settings = NotificationsSettings(
         database_url=service.settings.database_url,
         pool_size=20,
@@ -41,7 +41,7 @@ def service(service: Service) -> Service:
 
 
 def settings_of(office: Office) -> NotificationsSettings:
-    """The settings of notifications, with their concrete type."""
+    """Return the service's settings, narrowed to ``NotificationsSettings``."""
     assert isinstance(office.service.settings, NotificationsSettings)
     return office.service.settings
 
@@ -83,7 +83,7 @@ async def delivering(office: Office, **options: Any) -> AsyncIterator[None]:
 
 
 async def count_pending(database: Database) -> int:
-    """The number of pending deliveries. A message that has no delivery rows yet counts as one."""
+    """Count the pending deliveries. A message that has no delivery rows yet counts as one."""
     async with database.begin() as tx:
         count: int = await tx.value(
             text(

@@ -1,4 +1,4 @@
-"""Members that own webhook endpoints on this machine, and a deliverer that runs meanwhile."""
+"""Helpers for tests in which members own webhook endpoints on this machine and a deliverer is running."""
 
 import asyncio
 import json
@@ -47,7 +47,7 @@ def as_json(request: Received) -> Reply:
 
 
 def answering(status: int) -> Callable[[Received], Reply]:
-    """A receiver that confirms ownership checks and answers every other request with ``status``."""
+    """Return a receiver behavior that confirms ownership checks and responds to other requests with ``status``."""
 
     def behave(request: Received) -> Reply:
         return confirming(request) if said(request)["type"] == VERIFICATION else Reply(status)
@@ -71,7 +71,7 @@ class Owners:
         return self.office.as_member(unit)
 
     async def register(self, unit: str, path: str = "hook", *event_types: str) -> dict[str, Any]:
-        """Create an endpoint of the unit, which starts the ownership check. Returns the API's answer."""
+        """Create an endpoint for the unit, which starts the ownership check. Return the response body."""
         body = {"target_url": self.receiver.url(path), "event_types": list(event_types)}
         made: dict[str, Any] = await self.of(unit).post("/v1/webhook-endpoints", body, expect=201)
         return made
@@ -145,7 +145,7 @@ class Owners:
         await self.idle()
 
     async def register_says(self) -> None:
-        """Publish the changes in the made-up register that the roster does not have yet."""
+        """Publish the changes in the fake register that the roster does not have yet."""
         known: int = await self.office.scalar("SELECT watermark FROM roster_state")
         await self.announce(*self.office.register.changes[known:])
 
@@ -165,7 +165,7 @@ class Owners:
 async def owners_of(
     office: Office, behave: Callable[[Received], Reply] = confirming, *, with_mail: bool = False
 ) -> AsyncIterator[Owners]:
-    """Run a deliverer, and receivers that answer as ``behave`` says, until the block ends."""
+    """Run a deliverer and a receiver until the block ends. ``behave`` produces the receiver's responses."""
     async with receiving(behave) as receiver, delivering(office, with_mail=with_mail):
         yield Owners(office, receiver)
 

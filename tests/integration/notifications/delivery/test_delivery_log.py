@@ -1,4 +1,4 @@
-"""The delivery log: requests, attempts and answers, and who can read them."""
+"""The webhook delivery log: requests, attempts, responses and access control."""
 
 from datetime import timedelta
 from typing import Any
@@ -31,7 +31,7 @@ async def attempts_of(owners: Owners, unit: str, entry: dict[str, Any]) -> list[
 
 
 async def set_answer(office: Office, delivery_id: str, answer: bytes) -> None:
-    """Store ``answer`` for the attempts of a delivery, as if its receiver had a public address."""
+    """Store ``answer`` as the response body of a delivery's attempts, as if the receiver had a public address."""
     sealed = settings_of(office).keyring.seal(answer, delivery_id)
     async with office.database.begin() as tx:
         await tx.run(text(SEAL), sealed=sealed, id=delivery_id)

@@ -26,11 +26,14 @@ pytestmark = pytest.mark.slow
 
 CIRCULARS = 8
 ANSWERS_AFTER = 0.4
-"""Seconds. A deliverer rereads an endpoint's settings sooner, so at most one request after a change uses the old ones."""
+"""The receiver's response delay, in seconds.
+
+A deliverer reloads an endpoint's settings more often, so at most one request after a change uses the old settings.
+"""
 
 
 def slow(request: Received) -> Reply:
-    """A receiver that confirms ownership checks at once and answers all other requests late."""
+    """Confirm ownership checks at once, and delay the response to all other requests."""
     return (
         confirming(request) if said(request)["type"] == VERIFICATION else Reply(after=ANSWERS_AFTER)
     )
@@ -43,7 +46,8 @@ async def slow_run(office: Office, unit: str) -> AsyncIterator[tuple[Owners, dic
         owners = Owners(office, receiver)
         async with delivering(office):
             made = await owners.endpoint(unit)
-        for _ in range(CIRCULARS):  # all before the run, which would overtake a busy machine
+        # Issue all circulars first: on a busy machine, the deliverer would otherwise drain the queue as it fills.
+        for _ in range(CIRCULARS):
             await office.issue()
         async with delivering(office):
             await until_requested(owners, 2)
@@ -108,7 +112,7 @@ async def test_a_deleted_endpoint_does_not_get_the_rest_of_a_run(office: Office)
 
 
 async def test_a_stopping_deliverer_sends_no_further_requests(office: Office) -> None:
-    """It releases the lease at once, so that another deliverer can send the rest."""
+    """The deliverer releases its lease at once, so that another deliverer can send the remaining webhooks."""
     unit = await office.member()
     async with owners_of(office) as owners:
         await owners.endpoint(unit)

@@ -1,4 +1,4 @@
-"""Webhooks to a unit that leaves."""
+"""Webhook delivery when a membership ends."""
 
 import pytest
 

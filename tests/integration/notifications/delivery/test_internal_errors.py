@@ -17,7 +17,7 @@ WHERE id = (SELECT notice_id FROM webhook_messages WHERE NOT is_expanded)
 
 
 async def test_an_internal_error_counts_as_a_failed_attempt(office: Office) -> None:
-    """The stored ownership check has lost its challenge, so processing the answer fails."""
+    """The stored ownership check has lost its challenge, so processing the response fails."""
     unit = await office.member()
     async with receiving(confirming) as receiver:
         owners = Owners(office, receiver)

@@ -1,4 +1,6 @@
-"""Every endpoint gets its webhook at least once and always with the same id, although delivering processes are killed."""
+"""Every endpoint gets its webhook at least once and always with the same id, although delivering processes are
+killed.
+"""
 
 import asyncio
 import contextlib
@@ -30,7 +32,7 @@ from tests.support.receiving import Received, Reply, receiving
 pytestmark = pytest.mark.slow
 
 LONGEST_RUN = timedelta(seconds=8)
-"""Each run has one delivery, which is answered within a second. An older lease belongs to a killed process."""
+"""The age at which a lease must belong to a killed process. Each run has one delivery, which takes at most a second."""
 
 MISSED = text(
     """
@@ -230,7 +232,7 @@ async def mail_while_killed(
 
 @pytest.mark.soak
 async def test_every_address_gets_its_email_although_deliverers_are_killed(office: Office) -> None:
-    """At most those that were being sent when a process was killed arrive twice."""
+    """Only e-mails that were in flight when a process was killed may arrive twice."""
     received = await mail_while_killed(office, 300, kills=1)
     assert len(received) == 300
     assert received.total() <= 300 + 2 * DEFAULT_CONNECTIONS
@@ -272,8 +274,9 @@ async def test_ten_thousand_endpoints_get_their_webhook_although_deliverers_are_
 async def test_missed_messages_arrive_in_order_although_the_recovery_is_killed(
     office: Office,
 ) -> None:
-    """2,000 messages from the time when the endpoint was disabled. Each chunk of 1,000 is one transaction."""
-    async with receiving(lambda _: Reply(after=0.01)) as receiver:  # else it ends before the kills
+    """The endpoint missed 2,000 messages while it was disabled. Each chunk of 1,000 is one transaction."""
+    # The delay keeps the recovery running until the kills.
+    async with receiving(lambda _: Reply(after=0.01)) as receiver:
         (unit,) = await members_with_systems(office, 1, receiver)
         async with office.database.begin() as tx:
             await tx.run(MISSED, member_id=unit, count=2_000)

@@ -46,7 +46,7 @@ async def lease(office: Office) -> Run:
 
 
 def attempt(office: Office, run: Run, taken: Taken, answer: Answer) -> AttemptResult:
-    """The record of an attempt that got ``answer`` at once."""
+    """Build the result of an attempt that got ``answer`` with no delay."""
     return conclude(
         taken,
         answer,
@@ -75,7 +75,7 @@ async def attempts(office: Office, unit: str, made: dict[str, Any]) -> list[list
 async def test_webhooks_do_not_wait_for_the_time_of_a_clock_that_was_ahead(
     office: Office, is_killed: bool
 ) -> None:
-    """Nor does the lease of a deliverer that was killed."""
+    """The same applies to the lease of a killed deliverer."""
     await endpoint_with_pending_deliveries(office, await office.member())
     if is_killed:
         await lease(office)

@@ -61,7 +61,7 @@ async def test_a_bulletin_reaches_every_members_endpoint_once(office: Office) ->
 
 
 async def test_events_about_one_unit_reach_only_its_endpoints(office: Office) -> None:
-    """The data of the webhook do not say which units the event names."""
+    """The webhook payload does not reveal which units the event names."""
     unit, other = await office.member(), await office.member()
     async with owners_of(office) as owners:
         await owners.endpoint(unit, "one")

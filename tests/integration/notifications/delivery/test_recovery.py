@@ -1,4 +1,4 @@
-"""Members get webhooks again that they lost or missed, or read the events themselves."""
+"""Redelivering webhooks, recovering missed webhooks, polling for events and disabling failing endpoints."""
 
 import asyncio
 import json
@@ -51,7 +51,7 @@ async def test_a_webhook_is_sent_again_with_the_same_id(office: Office) -> None:
 async def test_webhooks_from_the_time_when_an_endpoint_was_disabled_can_be_fetched(
     office: Office,
 ) -> None:
-    """They arrive once, in the log and at the receiver, although others are sent again."""
+    """A missed webhook appears once in the log and at the receiver, although delivered webhooks are sent again."""
     unit = await office.member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
@@ -138,13 +138,13 @@ async def test_events_can_be_read_in_order_without_an_endpoint(office: Office) -
 
 
 async def test_endpoints_are_not_disabled_while_no_receiver_answers(office: Office) -> None:
-    """Gongyue itself may have no way out. Those that stay silent are disabled once another receiver answers."""
+    """The cause may be Gongyue's own network. Failing endpoints are disabled once another receiver responds."""
     units = [await office.member() for _ in range(2)]
     async with owners_of(office) as owners:
         made = [await owners.endpoint(unit) for unit in units]
     async with owners_of(
         office
-    ) as owners:  # at another address, so nobody listens at the former one
+    ) as owners:  # This receiver has a new address, so the existing endpoints are unreachable.
 
         async def statuses() -> set[str]:
             return {(await owners.see(*each))["status"] for each in zip(units, made, strict=True)}
@@ -161,7 +161,7 @@ async def test_endpoints_are_not_disabled_while_no_receiver_answers(office: Offi
 
 
 async def test_an_endpoint_is_disabled_after_five_days_of_failures(office: Office) -> None:
-    """One success in between starts the count again. Its owner gets a notice, by the event."""
+    """A single success resets the period. Disabling publishes an event, which notifies the owner."""
     unit = await office.member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
@@ -186,7 +186,9 @@ async def test_an_endpoint_is_disabled_after_five_days_of_failures(office: Offic
 
 
 async def test_a_redelivery_during_a_recovery_causes_no_deadlock(office: Office) -> None:
-    """The redelivery holds the queue and waits for its delivery. The recovery then takes the endpoint and waits for the queue."""
+    """The redelivery locks the queue and waits for the delivery row. The recovery then locks the endpoint and waits for
+    the queue.
+    """
     unit = await office.member()
     async with owners_of(office) as owners:
         made, owner = await owners.endpoint(unit), owners.of(unit)

@@ -28,7 +28,7 @@ NOW = "SELECT clock_timestamp()"
 
 
 def asking_to_wait(status: int) -> Reply:
-    """An answer with a ``Retry-After`` of one hour."""
+    """Return a response with a ``Retry-After`` of one hour."""
     return Reply(status, retry_after="3600")
 
 
@@ -111,7 +111,7 @@ async def test_retry_after_from_the_former_url_does_not_delay_the_new_one(office
 
 
 async def test_a_late_retry_after_from_the_former_url_is_ignored(office: Office) -> None:
-    """The answer arrives after the endpoint's URL was changed."""
+    """The response arrives after the endpoint's URL was changed."""
     unit = await office.member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit, "old")

@@ -22,13 +22,13 @@ HANG_SECONDS = 60
 """The deadline of hanging requests. Healthy endpoints must get their webhooks sooner."""
 
 PLACES = 100
-"""Fewer than the hanging endpoints of the negative control, so that they occupy every place."""
+"""The number of delivery slots in the negative control. The hanging endpoints outnumber them and occupy them all."""
 
 NEVER = 3600.0
 
 
 class Mixed:
-    """Receivers that answer 204, except those in ``bad``: these always give their own reply."""
+    """Receivers that return 204, except for the paths in ``bad``, which always get the reply configured there."""
 
     def __init__(self) -> None:
         self.bad: dict[str, Reply] = {}
@@ -37,7 +37,9 @@ class Mixed:
         return self.bad.get(request.path, HEALTHY)
 
     def spoil(self, units: list[str], share: int, *replies: Reply) -> set[str]:
-        """In every group of ``share`` units, assign the bad ``replies`` to the first ones. Returns the healthy units."""
+        """In every group of ``share`` units, assign the bad ``replies`` to the first ones. Returns the healthy
+        units.
+        """
         bad = {
             unit: replies[place % share]
             for place, unit in enumerate(units)
@@ -91,7 +93,7 @@ async def test_hanging_endpoints_do_not_delay_healthy_ones(
 
 @pytest.mark.soak
 async def test_without_a_slow_lane_hanging_endpoints_delay_healthy_ones(office: Office) -> None:
-    """Negative control: hanging requests occupy all places until their deadline."""
+    """Negative control: hanging requests occupy all slots until their deadline."""
     systems = Mixed()
     one_lane = {"fast_places": PLACES, "slow_places": 0, "deadline_seconds": 5}
     async with receiving(systems) as receiver, delivering(office, **one_lane):
@@ -103,7 +105,7 @@ async def test_without_a_slow_lane_hanging_endpoints_delay_healthy_ones(office: 
 async def test_a_place_freed_by_a_silent_endpoint_is_used_at_once(
     office: Office, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The deliverer does not poll in this test, so the freed place must wake it."""
+    """The deliverer does not poll in this test, so the freed slot must wake it."""
     monkeypatch.setattr(workers, "CALM_SECONDS", NEVER)
     systems = Mixed()
     options = {"fast_places": 1, "deadline_seconds": HANG_SECONDS}

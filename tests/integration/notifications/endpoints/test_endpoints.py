@@ -43,7 +43,7 @@ async def test_only_the_answer_to_the_creation_shows_the_secret(office: Office) 
 
 
 async def test_repeating_an_idempotency_key_creates_another_endpoint(office: Office) -> None:
-    """The first answer is not stored for repetition, because it contains the secret."""
+    """The first response is not stored for replay, because it contains the secret."""
     unit = await office.member()
     api, key = office.as_member(unit), {"Idempotency-Key": "once"}
     body = {"target_url": "http://hooks.unit.example/"}

@@ -1,4 +1,4 @@
-"""An operator replaces the key that encrypts webhook secrets: members notice nothing."""
+"""Rotating the key that encrypts webhook secrets does not affect members."""
 
 from services.notifications.endpoints.store import read_secrets
 from services.notifications.sealing import Keyring

@@ -55,7 +55,7 @@ async def test_returning_the_challenge_activates_the_endpoint(
 async def test_an_unconfirmed_check_fails_after_three_attempts(
     office: Office, behave: Callable[[Received], Reply]
 ) -> None:
-    """The URL may belong to somebody else, who must not get more requests."""
+    """The URL may belong to a third party, which must not get further requests."""
     unit = await office.member()
     async with owners_of(office, behave) as owners:
         made = await owners.register(unit)

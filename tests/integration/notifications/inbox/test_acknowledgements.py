@@ -1,4 +1,4 @@
-"""The addressees of a notice, what reached them, and the reminders to acknowledge a circular."""
+"""The read and acknowledgement status of a notice's addressees, and reminders to acknowledge a circular."""
 
 import json
 from datetime import date, timedelta
@@ -140,7 +140,7 @@ async def test_the_list_stays_complete_while_the_roster_is_rebuilt(office: Offic
 async def test_members_are_reminded_three_days_before_the_last_day_and_the_day_after(
     office: Office,
 ) -> None:
-    """Only those that are still members and have not acknowledged it."""
+    """Only current members that have not acknowledged the circular are reminded."""
     silent, done, left = [await office.member() for _ in range(3)]
     circular = await office.issue(acknowledgement_required=True)
     await _acknowledge(office, done)

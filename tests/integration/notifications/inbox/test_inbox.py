@@ -208,7 +208,7 @@ async def test_paging_the_inbox_returns_every_notice_once_latest_first(office: O
 
 
 async def test_a_unit_that_left_can_read_its_inbox_for_two_years(office: Office) -> None:
-    """The rulebook sets this term: ``inbox.after_exit_term``. The unit cannot acknowledge any more."""
+    """The rule ``inbox.after_exit_term`` sets this period. The unit can no longer acknowledge notices."""
     unit = await office.member()
     await office.issue(acknowledgement_required=True)
     await office.end(unit)
@@ -226,7 +226,9 @@ async def test_a_unit_that_left_can_read_its_inbox_for_two_years(office: Office)
 async def test_the_representative_of_an_earlier_membership_reads_what_it_could_read(
     office: Office,
 ) -> None:
-    """The unit comes back with another one. What comes after the end is not for the former representative."""
+    """The unit rejoins with a new representative. The former representative cannot read notices issued after the
+    exit.
+    """
     unit = await office.member()
     await office.issue()
     await office.end(unit)

@@ -1,4 +1,4 @@
-"""Applicants get e-mail at the address in their application, although they are no members."""
+"""Applicants get e-mail at the address in their application, although they are not members."""
 
 from collections.abc import AsyncIterator
 from datetime import UTC, datetime, timedelta
@@ -33,7 +33,7 @@ async def box() -> AsyncIterator[Mailbox]:
 
 @pytest.fixture
 def service(service: Service, box: Mailbox) -> Service:
-    """Notifications with a mail server."""
+    """The notifications service with a mail server."""
     settings = NotificationsSettings(
         database_url=service.settings.database_url,
         smtp_url=SecretStr(box.url),
@@ -43,7 +43,9 @@ def service(service: Service, box: Mailbox) -> Service:
 
 
 async def news(office: Office, id: str | None = None, **changes: str) -> Envelope:
-    """Tell notifications of an application, in office hours. ``id``: of the event."""
+    """Deliver an ``ApplicationAdvanced`` event during office hours and return its envelope. ``id`` is the event's
+    id.
+    """
     await office.go_to_office_hours()
     async with office.database.begin() as tx:
         now = tx.now
@@ -146,7 +148,7 @@ async def test_registrars_hear_that_a_letter_came_back(
 
 
 async def unreached(office: Office) -> list[str]:
-    """The applications whose applicants no letter reaches, as the registrars heard."""
+    """Return the ids of the applications that were reported to the registrars as unreachable by e-mail."""
     found = await office.scalar(
         "SELECT json_agg(aggregate_id ORDER BY position) FROM outgoing_events WHERE type = :type",
         type=ApplicantUnreachable.type,
@@ -164,7 +166,9 @@ async def test_old_letters_are_deleted(office: Office) -> None:
 
 
 async def test_nobody_gets_a_letter_about_old_news(office: Office) -> None:
-    """After an upgrade, events of the release before are handled again. Their letters can be deleted already."""
+    """After an upgrade, the previous release's events are handled again, and their e-mail records may already be
+    deleted.
+    """
     await news(office, least_id("evt", datetime(2020, 1, 1, tzinfo=UTC)), stage="approved")
     assert await office.scalar("SELECT count(*) FROM letters") == 0
 

@@ -1,4 +1,4 @@
-"""E-mail never carries a blocked text, and a correction reaches all who got the mistake."""
+"""E-mails never contain a blocked text, and a correction reaches every recipient of the original."""
 
 from collections.abc import AsyncIterator
 from email.message import EmailMessage
@@ -34,7 +34,7 @@ async def letters() -> AsyncIterator[Mailbox]:
 
 @pytest.fixture
 def service(service: Service, letters: Mailbox) -> Service:
-    """Notifications, which also sends letters to people."""
+    """The notifications service with a mail server for e-mails that go to no endpoint."""
     mail = {"smtp_url": SecretStr(letters.url), "mail_from": SENDER}
     settings: Any = service.settings.model_copy(update=mail)
     return notifications(settings, SUITE)
@@ -45,7 +45,7 @@ def text_of(email: EmailMessage) -> str:
 
 
 async def told(office: Office) -> None:
-    """Handle the service's own events, and send its letters."""
+    """Handle the service's own events, and send the queued e-mails."""
     async with office.database.begin() as tx:
         rows = await tx.rows("SELECT body FROM outgoing_events ORDER BY sequence")
     own = [Envelope.model_validate_json(row.body) for row in rows]

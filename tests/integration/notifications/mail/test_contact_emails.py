@@ -48,7 +48,7 @@ async def mailing(office: Office) -> AsyncIterator[tuple[Owners, Mailbox]]:
 
 
 async def at(owners: Owners, address: str, unit: str | None = None) -> str:
-    """Announce the contact address of ``unit``, by default a new member. Returns the member's id."""
+    """Publish the contact address of ``unit``, by default a new member. Return the member's id."""
     unit = unit or await owners.office.member()
     contact = Contact(member_id=unit, email=address)
     await owners.announce(ContactsAnnounced(contacts_id="con_1", contacts=[contact]))
@@ -128,7 +128,9 @@ async def test_email_to_an_address_of_two_units_says_for_which_it_is(office: Off
 async def test_a_refused_address_is_disabled_until_it_is_enabled_or_replaced(
     office: Office,
 ) -> None:
-    """Its owner gets a notice about it. The register determines everything else about the address."""
+    """The owner is notified. The address cannot be edited or deleted here, because it comes from the member
+    register.
+    """
     async with mailing(office) as (owners, box):
         box.refusals["gone@unit.example"] = "550 5.1.1 No such mailbox"
         unit = await at(owners, "gone@unit.example")
@@ -171,7 +173,7 @@ async def test_a_refused_address_is_disabled_until_it_is_enabled_or_replaced(
 
 
 async def test_a_member_mutes_optional_categories_by_channel(office: Office) -> None:
-    """Also by the link in the e-mail, as mail programs do it (RFC 8058)."""
+    """One-click unsubscribe (RFC 8058) also mutes a category."""
     async with mailing(office) as (owners, box):
         unit = await at(owners, "a@unit.example")
         member = owners.of(unit)
@@ -200,7 +202,7 @@ async def test_a_member_mutes_optional_categories_by_channel(office: Office) -> 
 async def test_a_person_who_opens_the_link_to_unsubscribe_gets_a_page_with_a_button(
     office: Office,
 ) -> None:
-    """Programs that scan e-mail open all links, so only the button has an effect."""
+    """E-mail scanners open all links, so only the button unsubscribes."""
     async with mailing(office) as (owners, box):
         unit = await at(owners, "a@unit.example")
         await owners.announce(announced(BulletinPublished, number=1))
@@ -274,7 +276,7 @@ async def test_an_address_whose_email_comes_back_is_disabled_if_it_does_not_exis
 async def test_addresses_that_the_first_release_disabled_get_their_email_again(
     office: Office,
 ) -> None:
-    """It did not record why. Addresses that are known not to exist stay disabled."""
+    """The first release did not record the reason. Addresses that are known not to exist stay disabled."""
     async with mailing(office) as (owners, box):
         box.refusals["gone@unit.example"] = "550 5.1.1 No such mailbox"
         await at(owners, "a@unit.example")
@@ -293,7 +295,7 @@ async def test_addresses_that_the_first_release_disabled_get_their_email_again(
 
 
 async def refused_by_unit(office: Office) -> dict[str, str]:
-    """What mail servers said about the latest e-mail to each member, if they did not take it."""
+    """Return the SMTP error for each member whose latest e-mail was rejected."""
     found = await office.scalar(
         "SELECT json_object_agg(member_id, refusal) FROM webhook_queues AS q"
         " JOIN webhook_endpoints AS e ON e.id = q.endpoint_id WHERE refusal IS NOT NULL"
@@ -304,7 +306,7 @@ async def refused_by_unit(office: Office) -> dict[str, str]:
 async def test_other_refusals_disable_no_address_and_the_email_is_sent_later(
     office: Office,
 ) -> None:
-    """Also if they last longer than the five days after which a webhook endpoint is disabled."""
+    """This holds even beyond the five days after which a failing webhook endpoint is disabled."""
     async with mailing(office) as (owners, box):
         unit = await at(owners, "a@unit.example")
         sender = parseaddr(SENDER)[1]

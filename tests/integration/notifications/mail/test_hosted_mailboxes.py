@@ -52,7 +52,7 @@ FAILURES = "SELECT max(failures) FROM webhook_deliveries"
 
 @dataclass
 class Sending:
-    """The service's own worker for e-mail, and a provider."""
+    """Test harness that runs the service's e-mail worker against a simulated mail provider."""
 
     office: Office
     owners: Owners
@@ -71,7 +71,7 @@ class Sending:
         return await self.office.secretary.get("/v1/mailbox")
 
     async def rests(self) -> None:
-        """Wait until the breaker is open, its next probe is not due, and nothing is being sent."""
+        """Wait until the circuit breaker is open, its next probe is not due, and no e-mail is being sent."""
         await eventually(
             lambda: self.office.scalar(
                 "SELECT EXISTS (SELECT FROM mailbox_faults WHERE next_probe_at > procedure_now())"
@@ -80,7 +80,7 @@ class Sending:
         )
 
     async def next_probe(self) -> timedelta:
-        """Let the pause before the next probe pass. Returns its length."""
+        """Advance the clock to the circuit breaker's next probe, and return the time skipped."""
         pause = await self.office.scalar(
             "SELECT next_probe_at - procedure_now() FROM mailbox_faults"
         )
@@ -95,7 +95,9 @@ class Sending:
         await eventually(all_are_there, within=within)
 
     async def ask_for_code(self, folder: Path, *addresses: str) -> list[int]:
-        """The statuses of the sign-in page, which shares this process."""
+        """Request a sign-in code for each address and return the HTTP statuses. The sign-in page runs in this
+        process.
+        """
         app = create_provider(folder / "key.json", sign_in.SUITE, self.settings, sign_in.NO_API)
         form = authorize(redirect_uri=f"{sign_in.URL}/signed-in")
         async with httpx.AsyncClient(
@@ -235,7 +237,7 @@ async def test_three_connections_carry_a_circular_and_codes_do_not_wait_behind_i
 
 
 async def test_a_connection_too_many_is_tried_again() -> None:
-    """Another process uses the same mailbox."""
+    """Another process uses the same mail account."""
     async with mailbox(0.2, protocol=Provider(connections_at_a_time=1)) as box:
         first, second = (Mailer(MailPool(box.url)) for _ in range(2))
 

@@ -1,4 +1,4 @@
-"""The registrars hear once of each contact address that does not exist."""
+"""The registrars are notified once of each contact address that does not exist."""
 
 from datetime import timedelta
 from typing import Any
@@ -24,7 +24,7 @@ from tests.integration.notifications.mail.test_contact_emails import (
 pytestmark = pytest.mark.slow
 
 NOT_FOUND = "550 Mailbox not found or access denied"
-"""What qq.com says."""
+"""The reply of qq.com for an unknown recipient."""
 
 DEAD, ALIVE = "dead@provider.example", "alive@provider.example"
 TOLD = "SELECT json_agg(CAST(body AS json) -> 'data' ORDER BY position) FROM outgoing_events WHERE type = :type"
@@ -53,7 +53,7 @@ Diagnostic-Code: smtp; {answer}
 
 
 async def told(office: Office) -> list[dict[str, Any]]:
-    """What the registrars have been told, after the timer has run twice."""
+    """Run the timer twice, and return the data of all ``ContactUnreachable`` events."""
     for _ in range(2):
         async with office.database.begin() as tx:
             await tell_of_missing_contacts(tx)
@@ -62,14 +62,17 @@ async def told(office: Office) -> list[dict[str, Any]]:
 
 
 async def let_pass(office: Office, span: timedelta) -> None:
-    """Move what is known of mail servers into the past, because machine time cannot be advanced."""
+    """Move the timestamps of delivery attempts and failures into the past, because machine time cannot be advanced."""
     async with office.database.begin() as tx:
         for statement in TIME_PASSES:
             await tx.run(text(statement).bindparams(bindparam("span", type_=Interval)), span=span)
 
 
 async def tomorrow(owners: Owners, comes_back: str | None = None) -> None:
-    """Let a day pass, on which a circular is issued, and then the time in which e-mail comes back."""
+    """Skip a day, issue a circular, and skip the period in which e-mail can bounce.
+
+    If ``comes_back`` is given, the e-mail to that address bounces.
+    """
     await let_pass(owners.office, DAY)
     await owners.office.issue()
     await owners.idle()
@@ -79,7 +82,7 @@ async def tomorrow(owners: Owners, comes_back: str | None = None) -> None:
 
 
 async def come_back(office: Office, address: str, answer: str = NOT_FOUND) -> None:
-    """Let the mail server report that the e-mail to ``address`` came back, because another server gave this ``answer``."""
+    """Post a bounce report for ``address``, with ``answer`` as the remote server's SMTP reply."""
     report = RETURNED.format(address=address, answer=answer)
     operator = office.app.as_("operator", Role.OPERATOR)
     await operator.ask("POST", "/v1/receivers/bounces", content=report.encode(), expect=204)
@@ -149,7 +152,7 @@ async def test_a_provider_that_refuses_everybody_is_a_matter_for_the_operator(
 async def test_registrars_hear_of_an_address_whose_email_comes_back_on_two_days(
     office: Office,
 ) -> None:
-    """The association's own mail server takes all e-mail first. Here, two members have the same address."""
+    """The association's mail server first accepts every e-mail. Two members share the address."""
     async with mailing(office) as (owners, box):
         units = {await at(owners, DEAD) for _ in range(2)}
         for day in range(4):
@@ -173,7 +176,7 @@ async def test_a_corrected_address_is_another_one(office: Office) -> None:
 async def test_registrars_hear_of_addresses_that_were_disabled_before_the_upgrade(
     office: Office,
 ) -> None:
-    """But not if the first release disabled them for any reason."""
+    """Addresses that the first release disabled without recording a reason are not reported."""
     async with mailing(office) as (owners, _):
         await at(owners, DEAD)
         await office.scalar(DISABLE)

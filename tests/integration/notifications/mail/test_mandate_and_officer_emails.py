@@ -1,4 +1,4 @@
-"""People hear by e-mail that they can act for a member, and officers that something waits for them."""
+"""E-mails to representatives about their mandates, and to officers about unread notices."""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -42,7 +42,7 @@ async def box() -> AsyncIterator[Mailbox]:
 
 @pytest.fixture
 def service(service: Service, box: Mailbox) -> Service:
-    """Notifications with a mail server, where an address names a person."""
+    """The notifications service with a mail server, with e-mail addresses as user ids."""
     settings = NotificationsSettings(
         database_url=service.settings.database_url,
         smtp_url=SecretStr(box.url),
@@ -56,7 +56,7 @@ def named(address: str) -> Subject:
 
 
 async def send(office: Office) -> int:
-    """Hear of all changes of the register, again if need be, and send what is due."""
+    """Deliver all register changes, including those already handled, and send the e-mails that are due."""
     changes = office.register.announced(office.register.changes)
     await hear(office.database, office.service.handlers, changes)
     return await office.run_timer("send_letters")
@@ -159,7 +159,7 @@ async def test_the_registrars_hear_of_an_address_whose_email_comes_back(
 
 
 async def failures(office: Office) -> int:
-    """How many people no e-mail reaches, as announced to the registrars."""
+    """Count the ``RepresentativeUnreachable`` events, which notify the registrars."""
     statement = "SELECT count(*) FROM outgoing_events WHERE type = :type"
     found: int = await office.scalar(statement, type=RepresentativeUnreachable.type)
     return found
@@ -174,7 +174,7 @@ async def tell_officers(office: Office, role: Role) -> None:
 
 
 async def emails_of_the_morning(office: Office, box: Mailbox, days: int) -> list[str]:
-    """To whom e-mail goes at half past nine in some days. The timer runs twice."""
+    """Advance to 9:30 a.m., ``days`` days from today, run the timers twice, and return the e-mails' recipients."""
     async with office.database.begin() as tx:
         now = await machine_now(tx)
         day = civil_day(now, tx.zone) + timedelta(days=days)
@@ -243,7 +243,7 @@ async def test_whose_mandate_was_ended_hears_of_it(office: Office, box: Mailbox)
 async def test_who_becomes_the_legal_representative_is_not_told_of_an_end(
     office: Office, box: Mailbox
 ) -> None:
-    """The new mandate replaces the former one of the same person."""
+    """The new mandate replaces the same person's previous mandate."""
     await office.go_to_office_hours()
     async with office.database.begin() as tx:
         office.register.now = tx.now
@@ -260,7 +260,7 @@ async def test_who_becomes_the_legal_representative_is_not_told_of_an_end(
 
 
 async def test_email_that_waits_at_the_upgrade_leaves_once(office: Office, box: Mailbox) -> None:
-    """A process of the earlier release has sent one e-mail, is sending another, and one more has died while it did."""
+    """Before the upgrade, one e-mail was sent, one is being sent, and one was being sent by a process that died."""
     url, unit = office.service.settings.database_url.get_secret_value(), office.register.accede()
     ids = {
         name: office.register.appoint(unit, named(f"{name}@unit.example"))

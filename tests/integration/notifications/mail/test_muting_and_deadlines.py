@@ -1,4 +1,4 @@
-"""What a person has muted ends with that person. An e-mail names the deadline of its circular."""
+"""The lifetime of muted categories, and acknowledgement deadlines in e-mails."""
 
 from datetime import date
 from urllib.parse import urlsplit

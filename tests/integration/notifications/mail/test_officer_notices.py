@@ -1,4 +1,4 @@
-"""Each officer reads notices for themselves, and the e-mail of the morning follows roles and addresses."""
+"""Read status is tracked per officer, and the morning e-mail follows changes of role and address."""
 
 from deploy.demo.caller import Caller
 from shared.contracts.base import envelope
@@ -38,7 +38,7 @@ async def test_who_marks_all_as_read_hides_nothing_from_colleagues(
     await office.execute(
         "INSERT INTO notice_readings (notice_id, member_id, read_at)"
         " SELECT id, role, issued_at FROM notices"
-    )  # as the first releases do
+    )  # The first releases store the read status per role.
     (old,) = await li.pages("/v1/inbox")
     assert (await li.post(f"/v1/inbox/{old['id']}/read"))["read_at"] == old["issued_at"]
     for _ in range(2):

@@ -1,4 +1,4 @@
-"""Each representative reads, and gets by e-mail, what the mandate covers."""
+"""A representative's inbox and e-mails contain only the notices that the mandate's scopes cover."""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -64,7 +64,7 @@ READABLE = {**COVERED, "clerk": {CIRCULAR, BALLOT}}
 
 
 class Unit:
-    """A member whose people sign in by e-mail, and the mail server."""
+    """A member whose representatives sign in by e-mail, with helpers to inspect their inboxes and e-mails."""
 
     def __init__(self, office: Office, box: Mailbox) -> None:
         self.office, self.box, self.register = office, box, office.register
@@ -78,7 +78,7 @@ class Unit:
         self._told, self._sequences = 0, dict[str, int]()
 
     async def hears(self, *events: Event) -> None:
-        """Let notifications handle ``events``, and then the new changes of the register."""
+        """Deliver ``events`` to the service, followed by the new register changes."""
         changes, self._told = self.register.changes[self._told :], self.register.version
         for event in (*events, *changes):
             sequence = self._sequences[event.aggregate_id] = (
@@ -98,16 +98,16 @@ class Unit:
         )
 
     async def inbox(self, name: str) -> dict[str, str]:
-        """The kinds of the notices that a person reads, by id."""
+        """Return the kinds of the notices in a representative's inbox, by notice id."""
         page = await self.office.app.as_(f"{name}@unit.example").get("/v1/inbox")
         return {item["id"]: item["kind"] for item in page["items"]}
 
     async def waits(self) -> None:
-        """Wait until the workers have done all that is due."""
+        """Wait until no delivery is due or in progress."""
         await eventually(lambda: self.office.scalar(IDLE))
 
     async def mail(self) -> dict[str, list[str]]:
-        """Send what is due. Returns the kinds of all notices that have arrived by e-mail, by addressee."""
+        """Send the e-mails that are due. Return the kinds of all notices received by e-mail, by recipient."""
         await self.waits()
         await self.office.run_timer("send_letters")
         kinds, found = await self.inbox("system"), dict[str, list[str]]()
@@ -132,7 +132,7 @@ async def box() -> AsyncIterator[Mailbox]:
 
 @pytest.fixture
 async def unit(office: Office, box: Mailbox) -> AsyncIterator[Unit]:
-    """In office hours, with the workers of the service. Everybody has had the e-mail about the mandate."""
+    """A member during office hours, with the service's workers running. The appointment e-mails are already sent."""
     await office.go_to_office_hours()
     unit = Unit(office, box)
     await unit.hears()
@@ -144,7 +144,7 @@ async def unit(office: Office, box: Mailbox) -> AsyncIterator[Unit]:
 
 @pytest.fixture
 def service(service: Service, box: Mailbox) -> Service:
-    """Notifications with a mail server, where an address names a person."""
+    """The notifications service with a mail server, with e-mail addresses as user ids."""
     settings = NotificationsSettings(
         database_url=service.settings.database_url,
         smtp_url=SecretStr(box.url),

@@ -30,7 +30,7 @@ def trusted(tmp_path: Path) -> Authority:
 
 
 class AdmissionControl:
-    """Lets everyone in, and remembers the passwords."""
+    """An SMTP authentication callback that accepts every login and records the passwords."""
 
     def __init__(self) -> None:
         self.passwords: list[bytes] = []
@@ -41,7 +41,9 @@ class AdmissionControl:
 
 
 def with_password(url: str) -> str:
-    """The URL of a mail server, with a name that certificates can have."""
+    """Add credentials to a mail server's URL, and replace its IP address with a host name that certificates can
+    match.
+    """
     return url.replace("//127.0.0.1", "//office:hunter2@localhost")
 
 

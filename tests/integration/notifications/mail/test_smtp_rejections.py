@@ -1,4 +1,4 @@
-"""What each refusal of a real mail server means: only some say that the address does not exist."""
+"""Classification of SMTP rejections. Only some of them mean that the address does not exist."""
 
 import pytest
 

@@ -46,7 +46,7 @@ class Amendments:
         return envelope(event, id=new_id("evt"), sequence=sequence, time=self.office.register.now)
 
     async def announce(self, *events: Event) -> None:
-        """Publish events together, and handle those that need not wait."""
+        """Publish events as one batch, and handle those that are ready."""
         await self.deliver(*map(self.next, events))
 
     async def deliver(self, *envelopes: Envelope) -> None:
@@ -72,7 +72,7 @@ async def kinds_in(office: Office, unit: str) -> list[str]:
 
 
 async def forget_events(office: Office) -> None:
-    """Delete the handled events, as it happens after 400 days."""
+    """Delete the handled events, as the cleanup does after 400 days."""
     async with office.database.begin() as tx:
         await tx.run(text("DELETE FROM incoming_events"))
 
@@ -206,7 +206,7 @@ async def test_each_event_creates_one_notice_also_if_it_says_the_same_as_another
 async def test_events_whose_notices_the_first_release_issued_give_no_second_ones(
     office: Office, publisher: Amendments
 ) -> None:
-    """It stored a digest of the event with the notice."""
+    """The first release stored a digest of the event with the notice."""
     unit = await office.member()
     event = announced(MemberClaimCodeIssued, unit)
     before, after = publisher.next(event), publisher.next(event)

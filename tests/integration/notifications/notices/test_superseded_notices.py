@@ -1,4 +1,4 @@
-"""A notice replaces earlier ones on its topic, but hides and delays no alarm."""
+"""A notice supersedes earlier notices on the same topic, but never hides or delays an alert."""
 
 import pytest
 
@@ -22,7 +22,7 @@ __all__ = ["box", "service", "unit"]
 
 
 async def later(unit: Unit, name: str) -> list[str]:
-    """The texts that an address has got, after all that waited has left."""
+    """Send all deferred e-mails, and return the bodies of all e-mails that ``name`` has received."""
     await unit.waits()
     await unit.office.go_to_office_hours(2)
     async with unit.office.database.begin() as tx:
@@ -34,7 +34,7 @@ async def later(unit: Unit, name: str) -> list[str]:
 
 
 def act(id: str, first_id: str, stage: str) -> AmendmentsActAdvanced:
-    """News for all members, because there is no second officer."""
+    """Build an approval request event that is addressed to all members, as when there is no second officer."""
     return announced(AmendmentsActAdvanced, act_id=id, first_id=first_id, stage=stage, role=None)
 
 

@@ -1,4 +1,4 @@
-"""Operators change the words of notices."""
+"""Operators can customize the templates of notices."""
 
 from typing import Any
 
@@ -15,12 +15,12 @@ FINE = "截止：{{ closes_at | moment }}{% if reason == 'x' %}。{% endif %}"
 
 
 def words(zh: str = FINE, title: str = "延期") -> dict[str, Any]:
-    """A request with this Chinese body and title."""
+    """Build a request body with this Chinese body template and title."""
     return {"title": {"zh": title, "en": "Later"}, "body": {"zh": zh, "en": "Later"}}
 
 
 async def test_notices_use_the_words_of_the_operator(office: Office) -> None:
-    """A preview changes nothing, and the built-in words can be restored."""
+    """A preview changes nothing, and the built-in template can be restored."""
     operator, unit = office.app.as_("operator", Role.OPERATOR), await office.member()
 
     async def title_of_notice() -> str:
@@ -48,12 +48,12 @@ async def test_notices_use_the_words_of_the_operator(office: Office) -> None:
 OLD_BRACES = """
 UPDATE wordings SET words = CAST(replace(CAST(CAST(words AS jsonb) AS text), '延期', '｛延期｝') AS json) RETURNING 1
 """
-"""As an earlier release could store them."""
+"""SQL that adds full-width braces to the template, which an earlier release allowed."""
 
 BREAK = """
 UPDATE wordings SET words = CAST(replace(CAST(words AS text), 'closes_at', 'removed') AS json) RETURNING 1
 """
-"""As if a later release had removed the field. Members then get the built-in words."""
+"""SQL that makes the template use a field that a later release has removed. Members then get the built-in template."""
 
 
 @pytest.mark.parametrize(

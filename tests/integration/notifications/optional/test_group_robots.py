@@ -1,4 +1,4 @@
-"""Notices arrive in groups of WeCom, DingTalk and Feishu, by their robots."""
+"""Delivery of notices to WeCom, DingTalk and Feishu group chats through their bots."""
 
 import asyncio
 import re
@@ -73,7 +73,7 @@ async def posting(office: Office, trusted: Authority, group: Group) -> AsyncIter
 
 
 async def add(owners: Owners, unit: str, group: Group) -> dict[str, Any]:
-    """Add the robot of ``group``, and wait until its code was posted or refused."""
+    """Add the group's bot as an endpoint, and wait until its verification code has been posted or rejected."""
     body = {"target_url": group.url}
     made: dict[str, Any] = await owners.of(unit).post("/v1/webhook-endpoints", body, expect=201)
     await owners.idle()
@@ -81,12 +81,12 @@ async def add(owners: Owners, unit: str, group: Group) -> dict[str, Any]:
 
 
 def code_in(group: Group) -> str:
-    """The code in the latest message."""
+    """Return the verification code in the group's latest message."""
     return re.findall(r"验证码：(\d{4} \d{4})\nCode: \1\n", group.texts[-1])[0]
 
 
 async def confirm(owners: Owners, unit: str, made: dict[str, Any], group: Group) -> dict[str, Any]:
-    """Type the code as a person does who reads the group."""
+    """Confirm the endpoint with the verification code that was posted to the group."""
     body = {"group_code": code_in(group)}
     seen: dict[str, Any] = await owners.of(unit).post(f"{path_of(made)}/confirmation", body)
     group.texts.clear()

@@ -1,4 +1,4 @@
-"""The public log stays whole when processes are killed, keys are changed and a backup is restored."""
+"""The public log stays consistent when processes are killed, keys are rotated or a backup is restored."""
 
 import asyncio
 import base64
@@ -21,7 +21,7 @@ pytestmark = pytest.mark.slow
 
 OTHER_SEED = bytes(range(1, 33))
 NO_BROKER = "amqp://localhost"
-"""Timers need none."""
+"""A placeholder URL, because timers do not need a broker."""
 
 SIGNING = {
     "GONGYUE_PUBLIC_URL": "http://suite.test",
@@ -33,7 +33,9 @@ SIGNING = {
 async def test_each_entry_is_there_once_although_signing_processes_are_killed(
     service: Service,
 ) -> None:
-    """Two processes sign, and one after the other is killed. Each look at the log fails if it contradicts an earlier one."""
+    """Two signing processes are killed in turn. The monitor fails if the log contradicts a state that it saw
+    earlier.
+    """
     draw = random.Random(31)
     async with office_with_log(service) as office:
         person, issued = monitor(office), list[str]()
@@ -73,7 +75,7 @@ async def test_a_new_key_signs_beside_the_old_one_until_that_is_removed(service:
 async def test_a_restored_log_goes_on_openly(
     service: Service, postgres: TestPostgres, tmp_path: Path
 ) -> None:
-    """What was logged after the backup is lost. The log goes on under a new name, and says so in its first new entry."""
+    """Entries logged after the backup are lost. The first entry of the new series refers to the restored checkpoint."""
     async with office_with_log(service) as office:
         await office.member()
         await office.issue()

@@ -14,9 +14,9 @@ PUBLIC = "93.184.215.14"
 
 
 def pytest_asyncio_loop_factories() -> Mapping[str, Callable[[], asyncio.AbstractEventLoop]]:
-    """The event loop of the services, because the tests depend on how it connects.
+    """Run these tests on uvloop, as in production, because they depend on how the event loop connects.
 
-    Other tests use the loop of the standard library: uvloop can wait forever when a loop closes that many tests have used.
+    Other tests use the standard library's loop: uvloop can hang when closing a loop that many tests have used.
     """
     return {"uvloop": uvloop.new_event_loop}
 

@@ -13,14 +13,14 @@ EVERYTHING = [ip_network("0.0.0.0/0"), ip_network("::/0")]
 
 PRODUCTION = TargetRules(own_hosts=frozenset({"gongyue.example.cn"}))
 ANYTHING = TargetRules(ports=frozenset(), plain_http=True, ip_literals=True)
-"""The loosest rules: with them, only the resolver can forbid a target."""
+"""The most permissive URL rules, which leave only the resolver to reject a target."""
 
 HEADERS = [("webhook-id", "msg_1"), ("webhook-timestamp", "1674087231")]
 BODY = b'{"type":"notifications.circular.issued.v1"}'
 
 
 def names(known: Mapping[str, Sequence[str]], otherwise: Sequence[str] = ()) -> Lookup:
-    """A lookup that returns the addresses in ``known``, and ``otherwise`` for all other names."""
+    """Return a fake DNS lookup that resolves hosts from ``known``, and all other hosts to ``otherwise``."""
 
     async def lookup(host: str) -> Sequence[str]:
         return known.get(host, otherwise)
@@ -29,7 +29,6 @@ def names(known: Mapping[str, Sequence[str]], otherwise: Sequence[str] = ()) -> 
 
 
 def target(url: str, rules: TargetRules = ANYTHING) -> Target:
-    """Parse ``url`` as a target."""
     return parse_target(url, rules)
 
 

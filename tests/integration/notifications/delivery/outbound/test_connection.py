@@ -26,7 +26,7 @@ SECONDS = 0.5
 """The deadline of attempts that must time out."""
 
 PATIENT_SECONDS = 3
-"""The deadline of attempts that must get an answer, even on a busy machine. Dripping receivers use all of it."""
+"""The deadline of attempts that must get a response, even on a busy machine. Slow-drip receivers use all of it."""
 
 CLOSED_PORT = 9
 """The port of the discard protocol, on which no server listens."""

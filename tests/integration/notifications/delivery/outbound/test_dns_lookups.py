@@ -16,13 +16,13 @@ from tests.integration.notifications.delivery.outbound.targets import post
 
 INTERRUPTED, UNRESOLVED = AttemptOutcome.INTERRUPTED, AttemptOutcome.UNRESOLVED
 ONLY_ONE = {LastLookup.NEW: 1, LastLookup.LATE: 0, LastLookup.PROMPT: 1}
-"""One place for new names, which a late lookup keeps."""
+"""A single slot for new hosts. A timed-out lookup keeps that slot, because there is no ``LATE`` slot to move to."""
 
 
 class NameServers:
-    """Name servers that answer at once, except for names that start with "dead": these wait for ``answer``.
+    """Fake DNS that responds at once, except for hosts that start with "dead": these block until ``answer`` is set.
 
-    ``busy`` is set as soon as dead names occupy all places for new names.
+    ``busy`` is set as soon as dead hosts occupy all slots for new hosts.
     """
 
     def __init__(self) -> None:
@@ -48,7 +48,7 @@ async def outcomes(resolver: Resolver, hosts: Sequence[str]) -> list[AttemptOutc
 
 
 def many(kind: str, number: int) -> list[str]:
-    """``number`` host names that start with ``kind``."""
+    """Return ``number`` host names that start with ``kind``."""
     return [f"{kind}{n}.example.com" for n in range(number)]
 
 
@@ -87,7 +87,7 @@ async def test_two_hundred_dead_names_do_not_delay_names_that_answered_before() 
 
 
 async def test_new_names_resolve_after_the_dead_names_reach_the_time_limit() -> None:
-    """Until then their lookups get no place and are interrupted, which does not count as a failure."""
+    """Until then, their lookups get no slot and are interrupted, which does not count as a failure."""
     servers = NameServers()
     places = {LastLookup.NEW: 4, LastLookup.LATE: 100, LastLookup.PROMPT: 4}
     resolver = Resolver(lookup=servers, limit_seconds=0.05, places=places)

@@ -31,7 +31,7 @@ def limited(soft: int) -> Iterator[None]:
 
 
 def next_descriptor() -> int:
-    """The number of the next descriptor to be opened."""
+    """Return the number of the next file descriptor to be opened."""
     number = os.dup(0)
     os.close(number)
     return number

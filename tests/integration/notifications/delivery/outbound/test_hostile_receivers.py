@@ -50,7 +50,7 @@ class Pulse:
 
     @property
     def grown_bytes(self) -> int:
-        """The largest growth of the process since the start."""
+        """The peak growth of the process's memory since the start."""
         return self.most_bytes - self.start_bytes
 
     async def beat_for(self, seconds: float) -> None:

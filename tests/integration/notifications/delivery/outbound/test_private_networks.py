@@ -70,7 +70,7 @@ ALL_LOOPBACK = names({}, otherwise=["127.0.0.1"])
 
 
 async def outcome(sender: Sender, url: str, rules: TargetRules) -> Answer | None:
-    """The answer to a request to ``url``, or None if the rules refuse the URL."""
+    """Send a request to ``url`` and return the result, or None if the rules reject the URL."""
     try:
         return await post(sender, url, rules)
     except TargetRefused:

@@ -38,7 +38,7 @@ def sender(trusted: Authority) -> Sender:
 
 
 async def post_to(zoo: Zoo, trusted: Authority) -> Answer:
-    """Send one request over TLS to the receiver that answers 200."""
+    """Send one request over TLS to the receiver that returns 200."""
     return await post(sender(trusted), zoo.url("ok", HOST))
 
 
