@@ -1,4 +1,4 @@
-"""The record of acts, and the limits on callers."""
+"""The audit log and rate limits."""
 
 import asyncio
 from dataclasses import replace
@@ -27,12 +27,12 @@ router = APIRouter(
 
 @router.post("/rare", dependencies=[Depends(Quota(per_hour=2))])
 async def do_what_is_rare(ctx: CurrentContext) -> str:
-    """An action with a quota."""
+    """A test route with an hourly quota."""
     return ctx.own_member
 
 
 async def test_every_change_is_recorded_with_its_author(office: Office) -> None:
-    """Refused requests and repeated ones are not acts."""
+    """Rejected and replayed requests are not logged."""
     unit = await office.member()
     await office.cease(unit, "dissolution")
     await office.take_back(unit, "merger", expect=409)
@@ -80,7 +80,7 @@ async def test_an_office_has_the_quota_of_a_route_for_each_member(
 
 
 async def test_an_office_can_redeem_the_codes_of_many_members_at_once(office: Office) -> None:
-    """A code has 136 random bits, so there is no need to count guesses."""
+    """A code has 136 random bits, so guesses need no rate limit of their own."""
     guess = {"code": "AAAAAAA-AAAAAAA-AAAAAAA-AAAAAAA", "name": "王强"}
     for _ in range(60):
         await office.app.as_("firm").post("/v1/claims", guess, expect=404)

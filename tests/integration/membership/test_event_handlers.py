@@ -38,7 +38,7 @@ ROSTER: EventHandlers = {
 
 
 def founded(valid_on: str, *units: Unit) -> ConventionFounded:
-    """The event that the convention became valid, with ``units`` as initiating units."""
+    """Build the ``ConventionFounded`` event with ``units`` as the initiating units."""
     return ConventionFounded.model_validate(
         {
             "convention_id": new_id("cnv"),
@@ -61,7 +61,10 @@ def founded(valid_on: str, *units: Unit) -> ConventionFounded:
 
 
 def in_force(instant: datetime, version: int, **days: int) -> RulebookInForce:
-    """The event with the whole rulebook. ``days`` sets terms in days; ``__`` in a key stands for a dot."""
+    """Build a ``RulebookInForce`` event from the reference rulebook.
+
+    ``days`` overrides time limits, in days. ``__`` in a key stands for a dot.
+    """
     changed = {key.replace("__", "."): TermValue(months=0, days=n) for key, n in days.items()}
     return RulebookInForce(
         rulebook_id="rbk_" + "0" * 32,
@@ -84,12 +87,12 @@ def in_force(instant: datetime, version: int, **days: int) -> RulebookInForce:
 
 
 async def one_registrar_decides(office: Office, **days: int) -> None:
-    """Publish the rulebook of an association with only one officer. ``days`` sets terms, as in ``in_force``."""
+    """Publish a rulebook without two-person approval. ``days`` overrides time limits, in days."""
     await office.tell(office.amendments, one_is_enough(await office.now(), **days))
 
 
 def one_is_enough(at: datetime, **days: int) -> RulebookInForce:
-    """That rulebook, as version 2."""
+    """Build the event for rulebook version 2, in which one registrar can decide alone."""
     event = in_force(at, 2, **days)
     (rule,) = (entry for entry in event.entries if entry.key == "organ.four_eyes")
     one = rule.model_copy(update={"value": rule.value.model_copy(update={"numerator": 1})})
@@ -126,7 +129,7 @@ async def test_initiating_units_become_members_without_an_application(office: Of
 
 
 async def test_repeated_founding_has_no_second_effect(office: Office) -> None:
-    """The founding leaves an existing member as it is, and retracts the open application of another unit."""
+    """The founding leaves an existing member unchanged, and closes the open application of another unit."""
     today = (await office.today()).isoformat()
     member, applying = await office.member(), office.unit()
     application = await office.apply(applying)
@@ -183,7 +186,7 @@ async def test_rulebook_applies_only_from_the_instant_at_which_it_is_in_force(
 
 
 async def replayed(office: Office, **fields: object) -> list[Envelope]:
-    """Request a replay as notifications. Returns the events that notifications then receives."""
+    """Request a replay as the notifications service and return the replayed events."""
     request = NotificationsReplayRequested.model_validate(
         {"replay_id": new_id("rpl"), "publisher": "membership", "asker": "notifications", **fields}
     )
@@ -196,7 +199,9 @@ async def replayed(office: Office, **fields: object) -> list[Envelope]:
 
 
 async def member_with_changes(office: Office) -> Unit:
-    """A member with register changes and other events between them. Another unit has joined and left."""
+    """Create a member whose register changes are interleaved with other events, and a second unit that joins and
+    leaves.
+    """
     unit, other = await office.member(), await office.member()
     await office.withdraw(unit, await office.today() + 9 * DAY)
     await office.chair(unit).ask("DELETE", f"{unit.path}/withdrawal", expect=200)
@@ -211,7 +216,7 @@ async def member_with_changes(office: Office) -> Unit:
 async def test_replay_returns_every_register_change_in_order(
     office: Office, new_database: Callable[[], Awaitable[Database]]
 ) -> None:
-    """It works after old outbox rows were deleted. A roster built from the events matches the register."""
+    """Replay works after old outbox rows were deleted. A roster built from the events matches the register."""
     await member_with_changes(office)
     await office.execute("UPDATE outgoing_events SET published_at = '2000-01-01'")
     async with office.database.begin() as tx:
@@ -234,7 +239,7 @@ async def test_replay_returns_every_register_change_in_order(
 
 
 async def store_and_handle(listener: Database, heard: Sequence[Envelope]) -> None:
-    """Handle the events, in the given order, in a service that keeps a roster."""
+    """Apply the events, in the given order, to the roster in the ``listener`` database."""
     await hear(listener, ROSTER, heard)
 
 
@@ -277,7 +282,7 @@ async def test_replay_from_a_later_version_continues_after_the_earlier_events(
 async def test_replay_of_one_aggregate_starts_at_a_sequence_number(
     office: Office,
 ) -> None:
-    """It includes events that do not change the register."""
+    """The replay includes events that do not change the register."""
     unit = await member_with_changes(office)
     heard = await replayed(office, missing=unit.member_id, sequence_from=3)
     assert [e.type.split(".", 1)[1] for e in heard] == [

@@ -1,4 +1,4 @@
-"""A service needs no more memory after many requests than after some."""
+"""Soak test: the service's memory use does not grow with the number of requests."""
 
 from pathlib import Path
 

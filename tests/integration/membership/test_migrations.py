@@ -21,7 +21,7 @@ WAITING = text("SELECT count(*) = 2 FROM pg_locks WHERE locktype = 'advisory' AN
 
 
 async def missing_steps(url: str, service: Service) -> str:
-    """The steps of a revision that would complete the schema. ``pass`` if nothing is missing."""
+    """Return the Alembic operations needed to reach the declared schema, or ``pass`` if there are none."""
     return (await steps(url, service.tables))[0].strip()
 
 

@@ -1,4 +1,4 @@
-"""Reaction to database connections that the server closes."""
+"""The connection pool recovers when the database server closes connections."""
 
 from collections.abc import Awaitable, Callable
 

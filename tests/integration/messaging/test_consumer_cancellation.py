@@ -1,4 +1,4 @@
-"""Consumers of RabbitMQ end when they are cancelled, also in the middle of connecting."""
+"""RabbitMQ consumers stop when canceled, even while they are connecting."""
 
 import asyncio
 import random
@@ -17,7 +17,7 @@ LONGEST_SECONDS = 0.35  # until the consumer is connected
 
 
 class Idle:
-    """A consumer that gets nothing."""
+    """A consumer stub that never receives a message."""
 
     async def ingest(self, bodies: Sequence[bytes]) -> None:
         raise NotImplementedError
@@ -26,7 +26,7 @@ class Idle:
 
 
 async def ends_when_cancelled(work: Coroutine[None, None, None]) -> bool:
-    """Cancel ``work`` at any moment of its beginning."""
+    """Cancel ``work`` at a random moment of its startup, and return whether it stopped."""
     task = asyncio.create_task(work)
     await asyncio.sleep(random.uniform(0, LONGEST_SECONDS))
     task.cancel()

@@ -35,7 +35,7 @@ SOME_DAY = datetime(2026, 3, 10, 4, 0, tzinfo=UTC)
 
 
 class Listening:
-    """A service that consumes made-up bulletins. It refuses the bulletin with the number ``refused``."""
+    """A test service that consumes fake bulletin events. It rejects the event whose number is ``refused``."""
 
     def __init__(self, database: Database) -> None:
         self.database = database
@@ -97,7 +97,7 @@ def announced(
 
 
 def faults(caplog: pytest.LogCaptureFixture) -> list[str]:
-    """The warnings of the ingestor."""
+    """Return the messages that the ingestor logged."""
     return [r.getMessage() for r in caplog.records if r.name == ingestor.__name__]
 
 
@@ -245,7 +245,7 @@ async def test_late_event_does_not_reset_the_position_in_its_aggregate(
 async def test_batch_does_not_wait_for_a_reaction_in_another_process(
     listening: Listening, monkeypatch: pytest.MonkeyPatch, *, is_prompt: bool
 ) -> None:
-    """The event that must wait is handled right after the event handler, without waiting for the next poll."""
+    """The blocked event is handled as soon as the other handler finishes, without waiting for the next poll."""
     monkeypatch.setattr(handler, "POLL_SECONDS", NEVER)
     first, second = new_id("bul"), new_id("bul")
     await listening.store_and_handle(announced(first, 1))
@@ -290,7 +290,7 @@ async def test_test_clock_waits_for_an_event_that_is_being_handled(
 async def test_concurrent_transactions_that_store_one_event_do_not_deadlock(
     listening: Listening, caplog: pytest.LogCaptureFixture, *, is_prompt: bool
 ) -> None:
-    """Every transaction stores events before aggregates."""
+    """Every transaction inserts events before aggregates."""
     event = announced(new_id("bul"), 1)
     arrive = listening.ingestor.store_and_handle if is_prompt else listening.ingestor.ingest
     aggregate = {"source": event.publisher, "aggregate_id": event.partitionkey}

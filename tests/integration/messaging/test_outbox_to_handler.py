@@ -156,7 +156,7 @@ async def test_event_that_keeps_failing_is_dead_and_blocks_only_its_aggregate(
 
 
 async def test_events_do_not_wait_until_the_time_of_a_clock_that_was_ahead(wired: Wired) -> None:
-    """Some were never tried while the clock was ahead, others have failed."""
+    """Some events were never attempted while the clock was ahead, and others had failed."""
     refused, waiting, early, late = (an_event() for _ in range(4))
     async with wired.publisher.begin() as tx:
         await tx.publish(early)
@@ -182,7 +182,7 @@ async def test_events_do_not_wait_until_the_time_of_a_clock_that_was_ahead(wired
 
 
 async def test_missing_events_are_requested_although_the_clock_was_ahead(wired: Wired) -> None:
-    """They had been requested before the clock was set right. The answer did not arrive."""
+    """The events were requested before the clock was corrected, but the replay never arrived."""
     async with wired.publisher.begin() as tx:
         [_lost, later] = await tx.publish(*[an_event("one")] * 2)
     await wired.ingestor.ingest([later.to_json()])

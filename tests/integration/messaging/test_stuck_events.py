@@ -39,7 +39,7 @@ async def app(postgres: TestPostgres) -> AsyncIterator[RunningApp]:
 
 
 class Listener:
-    """Consumes made-up events. It refuses them while ``refuses`` is true."""
+    """A consumer of fake events that rejects them while ``refuses`` is true."""
 
     def __init__(self, app: RunningApp) -> None:
         self._app = app
@@ -106,7 +106,7 @@ async def test_discarding_a_dead_event_unblocks_its_aggregate(app: RunningApp) -
 
 
 async def test_a_failed_event_can_be_retried_before_its_next_attempt(app: RunningApp) -> None:
-    """It can wait for an hour, although its cause is mended."""
+    """Otherwise the event could wait for an hour after the cause of its failure was fixed."""
     operator, listener = app.as_("operator", Role.OPERATOR), Listener(app)
     event_id = await listener.receive("app_1", 1)
     later = """

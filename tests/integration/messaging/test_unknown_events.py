@@ -1,4 +1,4 @@
-"""An earlier release keeps the events that it does not understand, for a later one that has handlers for them."""
+"""An older release stores events of unknown types, so that a newer release can handle them."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
@@ -51,7 +51,7 @@ class MemberPraised(
 
 
 class Release:
-    """A release of a service. It writes down what it reacts to."""
+    """A simulated release of a service that records the events it handles."""
 
     def __init__(self, database: Database, *events: type[Event]) -> None:
         self.database = database
@@ -75,7 +75,7 @@ class Release:
             pass
 
     async def start(self) -> int:
-        """Handle what was kept for this release. Returns the number of these events."""
+        """Handle the events that older releases stored as unknown, and return their number."""
         count = await self.kept.take_up()
         await self.handle()
         return count
@@ -87,7 +87,7 @@ class Release:
 
 
 class Rostering(Release):
-    """A release of a service that keeps a roster, and knows these ``events`` of the register."""
+    """A simulated release that maintains a roster and handles the given register ``events``."""
 
     def __init__(self, database: Database, *events: type[RegisterChange]) -> None:
         super().__init__(database)
@@ -107,7 +107,7 @@ def announced(event: Event, sequence: int = 1) -> Envelope:
 
 
 def of_two_releases(aggregate: str) -> list[Envelope]:
-    """The events 1 to 4 of a bulletin. Only a later release knows 2 and 4."""
+    """Build events 1 to 4 of a bulletin. Only a newer release knows the type of events 2 and 4."""
     return [
         announced(a_numbered_event(aggregate, 1), 1),
         announced(BulletinPraised(bulletin_id=aggregate, number=2), 2),
@@ -171,13 +171,15 @@ async def test_a_later_event_waits_for_a_kept_one_of_its_aggregate(database: Dat
 
 
 async def test_events_that_only_a_later_release_asked_for_are_kept(database: Database) -> None:
-    """The earlier one knows their type, but its queue has got them since the later one bound it."""
+    """The older release knows the event type, but receives it only because the newer release bound the queue to it."""
     await Release(database, BulletinPublished).receive(announced(an_event()))
     assert await Release(database, BulletinPublished, RollRequested).start() == 1
 
 
 async def test_events_that_a_release_ignores_are_not_kept(database: Database) -> None:
-    """A notice about events that no release has told of yet begins with the next one, not with those of a year."""
+    """If a newer release adds a notification for such events, it starts with the next event, not with a year's
+    backlog.
+    """
     register = MadeUpRegister(SOME_DAY)
     unit = register.accede()
     ignored = MemberEndingNotified(
@@ -202,7 +204,7 @@ async def test_what_the_first_releases_settled_is_handled_again_if_it_can_be_new
     database: Database,
 ) -> None:
     await Release(database, BulletinPublished).receive(*of_two_releases(new_id("bul")))
-    async with database.begin() as tx:  # they do not know this column
+    async with database.begin() as tx:  # the first releases do not set this column
         await tx.run(text("UPDATE incoming_events SET is_understood = NULL"))
     later = Release(database, BulletinPublished, BulletinPraised)
     assert BulletinPublished.type in FIRST_TYPES
@@ -240,7 +242,7 @@ async def test_a_kept_event_is_deleted_as_late_as_all_others(database: Database)
 async def test_events_that_only_a_later_release_knows_are_published(
     postgres: TestPostgres, database: Database
 ) -> None:
-    """They can be in the outbox when the release before takes over, and must not hold up the others."""
+    """Such events can be in the outbox after a rollback to the older release, and must not block other events."""
     bus, listener = MemoryBus(), Release(database, BulletinPublished, BulletinPraised)
     listening = asyncio.create_task(
         bus.consume("listener", ["membership.bulletin.#"], listener.ingestor)

@@ -1,4 +1,4 @@
-"""Those who must sign an instrument hear of it, if their accounts are e-mail addresses."""
+"""Signatories of an approved application are notified if their account names are e-mail addresses."""
 
 from datetime import date
 

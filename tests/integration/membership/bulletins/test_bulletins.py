@@ -1,4 +1,4 @@
-"""Bulletins: published when their month ends, never changed, corrected by errata; in JSON, CSV and Atom."""
+"""Bulletins are published when their month ends, never change, and are corrected by errata."""
 
 import asyncio
 import csv
@@ -20,12 +20,12 @@ from tests.support.postgres import ZONE
 
 
 def next_month(day: date) -> date:
-    """The first day of the next month."""
+    """Return the first day of the next month."""
     return (day.replace(day=1) + 32 * DAY).replace(day=1)
 
 
 async def advance_to_next_month(office: Office) -> date:
-    """Advance procedure time to the first instant of the next month. Returns the day."""
+    """Advance the test clock to the start of the next month and return that date."""
     first = next_month(await office.today())
     await office.clock.advance_to(start_of(first, ZONE))
     return first
@@ -40,7 +40,7 @@ async def rename(office: Office, unit: Unit, name: str) -> None:
 
 
 async def edition(office: Office, number: int) -> Json:
-    """An edition as the public reads it."""
+    """Fetch a bulletin edition as an anonymous caller."""
     shown: Json = await office.public.get(f"/v1/bulletins/{number}")
     return shown
 
@@ -74,7 +74,7 @@ async def test_edition_is_published_when_its_month_ends(office: Office) -> None:
 
 
 async def test_an_edition_has_the_newest_checkpoint_of_the_public_log(office: Office) -> None:
-    """So whoever keeps an edition can show that the log was rewritten."""
+    """Anyone with a copy of the edition can then detect and prove a rewrite of the log."""
     await office.member()
     signed = [
         envelope(
@@ -106,7 +106,7 @@ async def test_a_change_that_is_entered_late_appears_in_the_next_edition(office:
 
 
 async def test_names_that_never_became_valid_are_printed_nowhere(office: Office) -> None:
-    """A planned name had a typing error, which was corrected before its day. Another plan was called off."""
+    """One scheduled name had a typo that was corrected in time. Another scheduled rename was canceled."""
     unit, other = await office.member(office.unit("甲公司")), await office.member()
     planned = await office.today() + 2 * DAY
     for member, name in (

@@ -1,4 +1,4 @@
-"""The errors of an imported list are put right by two registrars, in the register, in bulletins and in the other services."""
+"""Two registrars correct errors of a member import in the register, in bulletins and in the other services."""
 
 import csv
 import io
@@ -14,7 +14,7 @@ EVIDENCE = {"evidence": "入会登记表〔2014〕第 31 号"}
 
 
 async def test_a_wrong_day_of_a_list_is_put_right_with_an_erratum(office: Office) -> None:
-    """The list named yesterday, so a bulletin had the day."""
+    """The imported join date is recent, so a bulletin has already published it."""
     wrong = await office.today()
     rows = list(csv.reader(io.StringIO(invented_member_list(1).decode("utf-8-sig"))))
     rows[1][rows[0].index("acceded_on")] = wrong.isoformat()

@@ -1,4 +1,4 @@
-"""Endings that cannot be reversed, identifiers that two units have exchanged, and identifiers that a unit had before."""
+"""Irreversible terminations, identifiers swapped between two units, and former identifiers."""
 
 import asyncio
 import csv
@@ -23,7 +23,7 @@ async def ending_of(office: Office, unit: Unit) -> str:
 
 
 async def corrected(office: Office, unit: Unit, **right: object) -> Json:
-    """Two registrars correct the entry."""
+    """Submit a correction of the unit's register entry and approve it as a second registrar."""
     path, second = f"{unit.path}/correction", office.app.as_("second", Role.REGISTRAR)
     headers = if_match(await office.read(unit))
     entered = await office.registrar.post(path, {**right, **EVIDENCE}, headers=headers)

@@ -1,4 +1,4 @@
-"""A merger or dissolution needs two registrars, and days in which the units concerned can object (Art. 28)."""
+"""A merger or dissolution needs two registrars and an objection period for the affected units (Art. 28)."""
 
 import pytest
 
@@ -14,7 +14,7 @@ STILL_HERE = {"reasons": "我单位仍在经营。"}
 
 
 async def entered(office: Office, unit: Unit, act: str = "dissolution", **body: str) -> str:
-    """Enter an ending as the registrar. Returns its path."""
+    """Record an unconfirmed termination as the registrar and return its URL path."""
     shown = await office.cease(unit, act, **body)
     (announced,) = shown["details"]["announced_endings"]
     assert (shown["status"], announced["is_unconfirmed"]) == ("member", True)
@@ -143,7 +143,7 @@ async def test_successor_hears_of_a_merger_and_can_object(office: Office) -> Non
 
 
 async def test_wrong_ending_is_put_right_by_two_registrars(office: Office) -> None:
-    """The unit never ceased: it has its period and its representatives, and the register has a further version."""
+    """The unit gets its membership period and representatives back, and the register gets a new version."""
     unit, second = await office.member(), second_registrar(office)
     ending = await entered(office, unit)
     await second.post(f"{ending}/confirmation")
@@ -179,7 +179,7 @@ async def test_one_registrar_is_enough_if_the_rulebook_says_so_but_the_days_to_o
 async def test_a_unit_that_writes_a_letter_leaves_once_two_registrars_agree(
     office: Office,
 ) -> None:
-    """Nobody acts for it here, so it cannot declare its withdrawal itself."""
+    """The unit has no representative in the system, so it cannot declare its withdrawal online."""
     unit, second = await office.member(), second_registrar(office)
     path, body = f"{unit.path}/written-withdrawal", {"evidence": "来函〔2026〕第 7 号"}
     shown = await office.registrar.post(path, body, headers=if_match(await office.read(unit)))

@@ -1,4 +1,4 @@
-"""What takes effect after a term begins on the day after the last day to act, and that day moves off holidays."""
+"""A termination takes effect on the day after its deadline, and a deadline on a holiday moves to a working day."""
 
 from datetime import date, timedelta
 
@@ -19,7 +19,10 @@ pytestmark = pytest.mark.slow
 
 
 async def before_a_day_off(office: Office, days: int, **terms: int) -> date:
-    """Observe China's holidays, and go to a day from which a term of ``days`` ends on a day off. Returns the next working day."""
+    """Enable China's holidays and advance the clock until a period of ``days`` days would end on a non-working day.
+
+    Return the next working day, which is the actual deadline.
+    """
     await office.tell(office.amendments, in_force(await office.now(), 2, holidays__CN=1, **terms))
     last = first = await office.today() + days * DAY
     while next_working_day(last, "CN") == last:
@@ -64,7 +67,7 @@ async def test_a_withdrawal_takes_effect_after_its_whole_notice(office: Office) 
 
 
 async def test_a_day_that_was_announced_stays(office: Office) -> None:
-    """The released versions announced the tenth day."""
+    """Released versions announced the tenth day as the effective date."""
     unit = await office.member()
     ending, tenth = await entered(office, unit), await office.today() + 10 * DAY
     await office.execute(

@@ -1,4 +1,4 @@
-"""Mergers and dissolutions, and who sees them. One registrar decides, without days to object."""
+"""Mergers and dissolutions and their visibility, with a single registrar and no objection period."""
 
 import asyncio
 from datetime import timedelta
@@ -32,14 +32,14 @@ async def house_rules(office: Office) -> None:
 
 
 async def unit_and_successor(office: Office) -> tuple[Unit, Unit]:
-    """Two members: one that is to merge, and its successor."""
+    """Create two members: the unit that will merge, and its successor."""
     return await office.member(office.unit("甲公司")), await office.member(office.unit("乙公司"))
 
 
 async def merge(
     office: Office, unit: Unit, successor: Unit, days: int = 0, *, expect: int = 200
 ) -> Json:
-    """Enter a merger as the registrar. It takes effect in ``days`` days."""
+    """Record a merger as the registrar, effective in ``days`` days."""
     return await office.cease(
         unit,
         "merger",
@@ -50,19 +50,19 @@ async def merge(
 
 
 async def endings(office: Office) -> list[tuple[str, str]]:
-    """Member ID and kind of each ending, in register order."""
+    """Return the member ID and kind of each termination, in register order."""
     ended = await office.announced(MemberEnded)
     return [(event.data["member_id"], event.data["ending"]) for event in ended]
 
 
 async def settled(office: Office, unit: Unit) -> list[tuple[str, str]]:
-    """Kind and outcome of the unit's endings that did not take effect."""
+    """Return the kind and outcome of the unit's terminations that did not take effect."""
     record = (await office.read(unit))["details"]["settled_endings"]
     return [(ending["kind"], ending["outcome"]) for ending in record]
 
 
 async def test_merger_ends_the_membership_and_names_the_successor(office: Office) -> None:
-    """A merger takes one register version."""
+    """A merger increments the register version once."""
     unit, successor = await unit_and_successor(office)
     before = (await office.public.get("/v1/register"))["register_version"]
     shown = await merge(office, unit, successor)
@@ -79,7 +79,7 @@ async def test_merger_ends_the_membership_and_names_the_successor(office: Office
 async def test_only_the_registrar_and_the_successor_see_the_merger(
     office: Office,
 ) -> None:
-    """The public sees that a unit ceased, and no reason."""
+    """The public sees that the membership ended, but not why."""
     unit, successor = await unit_and_successor(office)
     await merge(office, unit, successor)
     path, into = f"{unit.path}/history", f"{successor.path}/history"
@@ -290,7 +290,7 @@ async def test_late_timer_applies_a_merger_before_a_later_withdrawal_of_its_succ
 async def test_successor_of_a_pending_merger_can_end_only_after_that_merger(
     office: Office,
 ) -> None:
-    """This allows chains of mergers, but no circles."""
+    """This allows chains of mergers, but no cycles."""
     first, second = await unit_and_successor(office)
     third = await office.member()
     await merge(office, first, second, days=5)

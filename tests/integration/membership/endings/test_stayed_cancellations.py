@@ -1,4 +1,4 @@
-"""A cancellation waits for its case, also if membership hears of that too late (Art. 23)."""
+"""A stay suspends a cancellation, even if its event arrives after the cancellation took effect (Art. 23)."""
 
 from datetime import timedelta
 

@@ -20,12 +20,12 @@ from tests.support.postgres import ZONE
 
 
 async def endings(office: Office) -> list[str]:
-    """The kinds of all endings, in register order."""
+    """Return the kinds of all terminations, in register order."""
     return [event.data["ending"] for event in await office.announced(MemberEnded)]
 
 
 async def test_withdrawal_takes_effect_on_receipt(office: Office) -> None:
-    """It needs no approval (Art. 28)."""
+    """A withdrawal needs no approval (Art. 28)."""
     unit = await office.member()
     before = await office.now()
     shown = await office.withdraw(unit)
@@ -246,7 +246,9 @@ async def test_act_that_waits_for_the_lock_is_refused_if_the_membership_ends_mea
 async def test_first_of_two_endings_that_wait_for_the_lock_takes_effect(
     office: Office, first: str
 ) -> None:
-    """A second withdrawal is refused and names the cancellation. A second cancellation is moot."""
+    """If the withdrawal comes second, it is rejected and names the cancellation. If the cancellation does, it is
+    moot.
+    """
     unit = await office.member()
 
     async def withdraw() -> tuple[int, object]:

@@ -1,4 +1,4 @@
-"""The member list comes back as a spreadsheet, in which many members have new particulars."""
+"""Bulk updates of members by importing an edited copy of the exported member list."""
 
 import csv
 import io
@@ -19,7 +19,7 @@ Rows = list[dict[str, str]]
 
 
 async def exported(office: Office) -> Rows:
-    """The list of members as a registrar gets it."""
+    """Export the member list as a registrar and return its CSV rows."""
     answer = await office.registrar.ask(
         "GET", "/v1/members", headers={"Accept": "text/csv"}, expect=200
     )
@@ -27,7 +27,6 @@ async def exported(office: Office) -> Rows:
 
 
 def written(rows: Rows) -> bytes:
-    """The list as a CSV file."""
     file = io.StringIO()
     writer = csv.DictWriter(file, rows[0])
     writer.writeheader()
@@ -36,13 +35,13 @@ def written(rows: Rows) -> bytes:
 
 
 async def rows_of(office: Office, job: Json) -> list[Json]:
-    """The results of the rows."""
+    """Return the per-row results of an import job."""
     found: list[Json] = await office.registrar.pages(f"/v1/imports/{job['id']}/rows")
     return found
 
 
 async def members(office: Office) -> list[Unit]:
-    """Three members. The first one has a telephone number that begins like a formula."""
+    """Create three members. The first has a phone number that starts like a spreadsheet formula."""
     first = office.unit()
     details = particulars_of(first, contact_phone="+86 10 1234 5678")
     return [
@@ -83,7 +82,7 @@ async def test_many_members_change_at_once_after_a_dry_run(office: Office) -> No
 
 
 async def test_one_wrong_row_changes_nothing(office: Office) -> None:
-    """Somebody else has left meanwhile, an address is wrong, and a row was copied."""
+    """One member has left since the export, one e-mail address is invalid, and one row is duplicated."""
     _, second, _ = await members(office)
     rows = await exported(office)
     rows[0]["contact_email"] = "nobody"
@@ -101,7 +100,7 @@ async def test_one_wrong_row_changes_nothing(office: Office) -> None:
 
 
 async def test_what_a_unit_changed_meanwhile_is_not_lost(office: Office) -> None:
-    """The list still has its old address. Only the registrar can know which one is right."""
+    """The file still has the unit's old address. Only the registrar can know which address is right."""
     first, second, _ = await members(office)
     rows = await exported(office)
     headers = if_match(await office.read(first))
@@ -138,7 +137,7 @@ async def test_a_workbook_can_name_members_by_their_identifier(office: Office) -
 
 @pytest.mark.slow
 async def test_the_register_is_read_back_as_it_was_given_out(office: Office) -> None:
-    """1,200 units, as a workbook and as CSV. Nothing has changed, and no identifier became a number."""
+    """Round-trip 1,200 units as Excel and as CSV. No identifier is converted to a number."""
     file = given("roll.csv")
     assert (await office.import_file(file))["status"] == "done"
     for kind in (XLSX, "text/csv"):
@@ -159,7 +158,7 @@ async def test_the_same_value_in_another_spelling_is_no_change(office: Office) -
 
 
 async def test_a_register_moves_to_another_association(office: Office) -> None:
-    """Its members are new there. Who has left is not let in without a word."""
+    """The members are created as new. A row of a former member is rejected, not silently imported."""
     unit, former = office.unit(), office.unit()
     rows = [
         "legal_name_zh,legal_name_en,identifier,member_since,ceased_on,sectors,id,legal_representative,contact_email",

@@ -1,4 +1,4 @@
-"""Extras in letters, in events and after a unit has left."""
+"""Extra columns of a member import: in claim code letters, in events, and after a unit has left."""
 
 import csv
 import io

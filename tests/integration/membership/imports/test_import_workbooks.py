@@ -104,7 +104,7 @@ async def test_unreadable_file_is_refused_and_does_not_block_later_imports(
 
 
 async def test_csv_has_the_same_row_limit_as_a_workbook(office: Office) -> None:
-    """The report then has a single row."""
+    """The report has a single entry for the whole file."""
     lines = b"a\n" * 100_000
     job = await office.import_file(",".join(COLUMNS).encode() + b"\n" + lines)
     assert (job["status"], job["rows_total"]) == ("refused", 1)
@@ -146,7 +146,6 @@ async def test_crashing_import_is_retried_after_the_others_and_fails_in_the_end(
 
 
 async def status_of(office: Office, job: Json) -> str:
-    """Status of an import job."""
     status: str = (await office.registrar.get(f"/v1/imports/{job['id']}"))["status"]
     return status
 

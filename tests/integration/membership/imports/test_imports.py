@@ -1,4 +1,4 @@
-"""Import of an existing member list: dry run, progress, a report per row, all rows or none."""
+"""Member imports: dry run, progress, per-row report and all-or-nothing behavior."""
 
 import asyncio
 import csv
@@ -29,7 +29,7 @@ COLUMNS = (
 
 
 def a_list(*units: Unit, acceded_on: str = "2014-08-21", encoding: str = "utf-8") -> bytes:
-    """A member list in CSV, with one row per unit."""
+    """Build a member list in CSV with one row per unit."""
     out = io.StringIO()
     writer = csv.writer(out)
     writer.writerow(COLUMNS)
@@ -40,7 +40,7 @@ def a_list(*units: Unit, acceded_on: str = "2014-08-21", encoding: str = "utf-8"
 
 
 async def report(office: Office, job: Json, query: str = "") -> dict[int, list[str]]:
-    """The problems of each row, by line number."""
+    """Return the validation errors of each imported row, by line number."""
     rows = await office.registrar.pages(f"/v1/imports/{job['id']}/rows{query}")
     return {row["line"]: row["problems"] for row in rows}
 
@@ -84,7 +84,7 @@ async def test_messy_list_without_its_bad_lines_is_accepted(office: Office) -> N
 
 @pytest.mark.slow
 async def test_import_of_1200_units_fills_the_register(office: Office) -> None:
-    """Each row takes one register version, and the hash chain is unbroken."""
+    """Each row increments the register version, and the hash chain stays intact."""
     file = given("roll.csv")
     rows = list(csv.DictReader(io.StringIO(file.decode("utf-8-sig"))))
     job = await office.import_file(file)
@@ -256,7 +256,10 @@ async def test_file_that_is_not_a_member_list_is_refused(
 
 
 async def test_a_list_as_associations_have_it_is_imported(office: Office) -> None:
-    """Excel calls its CSV files by another type. Title and other columns are named. A missing English name is the Chinese one."""
+    """The upload has Excel's media type for CSV. The ignored title and columns are reported.
+
+    A missing English name defaults to the Chinese name.
+    """
     unit = office.unit()
     lines = [
         "某行业协会会员单位名单;;;;;;;;",

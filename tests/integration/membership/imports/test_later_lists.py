@@ -1,4 +1,4 @@
-"""Lists after the first: the yearly one that comes back, and that of another association."""
+"""Imports after the first: the yearly bulk update, and the member list of another association."""
 
 import pytest
 
@@ -29,7 +29,7 @@ async def test_units_that_changed_or_left_are_named_and_the_others_are_written(
     office: Office,
 ) -> None:
     changed, gone, _ = await members(office)
-    await office.import_file(a_list(*(office.unit() for _ in range(30))))  # more than one piece
+    await office.import_file(a_list(*(office.unit() for _ in range(30))))  # more than one batch
     rows = [row | {"group": "示例集团"} for row in await exported(office)]
     await change_itself(office, changed, contact_email="today@unit.example")
     await office.withdraw(gone)
@@ -89,7 +89,9 @@ async def test_what_a_unit_entered_is_replaced_only_after_the_registrar_has_seen
     assert (second["rows_refused"], (await office.read(unit))["legal_name_zh"]) == (1, "乙公司")
     await office.import_file(names("丙公司"), has_changes=True, query=f"&seen={second['id']}")
     assert (await office.read(unit))["legal_name_zh"] == "丙公司"
-    await office.import_file(names("丁公司"), has_changes=True)  # the value is the registrar's own
+    await office.import_file(
+        names("丁公司"), has_changes=True
+    )  # the registrar set the current value
     assert (await office.read(unit))["legal_name_zh"] == "丁公司"
 
 

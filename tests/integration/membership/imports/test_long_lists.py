@@ -1,4 +1,4 @@
-"""A list that is written in several pieces: whole or not at all, also if somebody changes its units or a process is killed."""
+"""Imports that are written in several batches: atomicity, concurrent changes and killed processes."""
 
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
@@ -23,12 +23,12 @@ PIECES = 8
 
 
 def units_for(office: Office, pieces: int = PIECES) -> list[Unit]:
-    """New units that fill a number of pieces, and a row more."""
+    """Generate enough new units to fill ``pieces`` batches, plus one row."""
     return [office.unit() for _ in range(pieces * PIECE + 1)]
 
 
 async def uploaded(office: Office, file: bytes, query: str = "") -> Json:
-    """An import that no process has begun."""
+    """Upload a file and return the queued import job without running it."""
     headers = {"Content-Type": "text/csv"}
     job: Json = await office.registrar.post(
         f"/v1/imports{query}", content=file, headers=headers, expect=202
@@ -37,13 +37,13 @@ async def uploaded(office: Office, file: bytes, query: str = "") -> Json:
 
 
 async def read(office: Office, job: Json) -> Json:
-    """The import as it is."""
+    """Fetch the current state of an import job."""
     now: Json = await office.registrar.get(f"/v1/imports/{job['id']}")
     return now
 
 
 def has_written(office: Office, job: Json, rows: int = 1) -> Callable[[], Awaitable[bool]]:
-    """Make a probe. It returns True once so many rows are in the register."""
+    """Return a probe that checks whether the import has written at least ``rows`` rows."""
 
     async def probe() -> bool:
         return bool((await read(office, job))["rows_written"] >= rows)
@@ -52,7 +52,7 @@ def has_written(office: Office, job: Json, rows: int = 1) -> Callable[[], Awaita
 
 
 def is_finished(office: Office, job: Json) -> Callable[[], Awaitable[bool]]:
-    """Make a probe. It returns True once the import has ended."""
+    """Return a probe that checks whether the import has finished."""
 
     async def probe() -> bool:
         return (await read(office, job))["finished_at"] is not None
@@ -62,7 +62,7 @@ def is_finished(office: Office, job: Json) -> Callable[[], Awaitable[bool]]:
 
 @asynccontextmanager
 async def interrupted(office: Office, job: Json) -> AsyncIterator[None]:
-    """The import ends after its first pieces, as if its process had died. It goes on after the block."""
+    """Cancel the import after its first batches, as if its process had died, and resume it after the block."""
     dying = asyncio.create_task(office.run_timer("run_imports"))
     await eventually(has_written(office, job))
     async with office.register_held():
@@ -75,7 +75,10 @@ async def interrupted(office: Office, job: Json) -> AsyncIterator[None]:
 
 
 async def check_register(office: Office, *types: type[RegisterChange]) -> list[str]:
-    """The versions have no gaps, and the hash chain is unbroken. Returns the members in the order of the changes."""
+    """Assert that register versions have no gaps and the hash chain is intact.
+
+    Return the member IDs in the order of the changes.
+    """
     head = EMPTY_HEAD
     changes = [event.data for event in await office.announced(*types)]
     for version, change in enumerate(changes, start=1):
@@ -87,7 +90,7 @@ async def check_register(office: Office, *types: type[RegisterChange]) -> list[s
 
 
 async def test_a_long_list_is_written_whole_or_not_at_all(office: Office) -> None:
-    """Only the register knows that the unit in the last row is a member already."""
+    """The last row is valid in itself, but its unit is already a member."""
     *others, last = units_for(office, 2)
     assert (await office.import_file(a_list(last)))["status"] == "done"
     refused = await office.import_file(a_list(*others, last))
@@ -105,7 +108,7 @@ async def test_a_long_list_is_written_whole_or_not_at_all(office: Office) -> Non
 
 
 async def test_a_unit_that_joins_after_the_check_stops_the_whole_list(office: Office) -> None:
-    """Its chair signs while the list waits for the register."""
+    """The unit signs its accession while the import waits for the register lock."""
     *others, last = units_for(office, 2)
     application = await office.approved(last)
     job = await uploaded(office, a_list(*others, last))
@@ -147,7 +150,7 @@ async def test_results_are_shown_once_the_import_is_finished(office: Office) -> 
 
 
 async def test_a_unit_that_joins_while_the_list_is_written_joins_once(office: Office) -> None:
-    """Its row says so. All others are written."""
+    """The unit's row is reported as ``already_member``, and all other rows are written."""
     units = units_for(office)
     application = await office.approved(units[-1])
     job = await uploaded(office, a_list(*units))

@@ -1,4 +1,4 @@
-"""A list of members names their representatives by e-mail address. They can act once a second registrar has released them."""
+"""Representatives named by e-mail address in a member import can act once a second registrar approves them."""
 
 import csv
 import io
@@ -22,12 +22,12 @@ pytestmark = pytest.mark.slow
 
 @pytest.fixture
 async def service(service: Service) -> Service:
-    """The service where an address names a person."""
+    """The membership service, configured to identify users by e-mail address."""
     return membership(service.settings, ALONE.model_copy(update={"subject_claim": "email"}))
 
 
 def naming(people: dict[Unit, str]) -> bytes:
-    """A list of these units with the addresses of their representatives."""
+    """Build a member list in CSV with each unit's ``representative_email``."""
     header, *rows = csv.reader(io.StringIO(a_list(*people).decode()))
     out = io.StringIO()
     csv.writer(out).writerows(
@@ -40,20 +40,20 @@ def naming(people: dict[Unit, str]) -> bytes:
 
 
 async def batches(office: Office) -> list[Json]:
-    """What the second registrar can release."""
+    """Return the batches that the second registrar can approve."""
     found = await second_registrar(office).get("/v1/claim-codes")
     return [batch for batch in found["items"] if batch["allowed_actions"]]
 
 
 async def release(office: Office) -> Json:
-    """Release the only batch that waits."""
+    """Approve the only pending batch as the second registrar."""
     (batch,) = await batches(office)
     released: Json = await second_registrar(office).post(f"/v1/claim-codes/{batch['id']}/release")
     return released
 
 
 async def can_act(office: Office, address: str) -> int:
-    """For how many members this person can act."""
+    """Return the number of mandates that the person with this e-mail address holds."""
     return len((await office.app.as_(address).get("/v1/mandates"))["items"])
 
 
@@ -122,7 +122,7 @@ async def test_a_list_with_addresses_changes_nothing_else_about_members(office: 
 
 
 async def test_the_answer_to_a_release_says_who_was_not_appointed_and_why(office: Office) -> None:
-    """Neither registrar can name themselves, with whatever login."""
+    """Neither registrar can be appointed as a representative by their own batch."""
     units = [office.unit() for _ in range(5)]
     names = ("registrar", "Second Registrar", "gone", "claimed", "zhang")
     addresses = [f"{name.replace(' ', '.')}@unit.example" for name in names]
@@ -209,7 +209,7 @@ async def test_a_second_list_names_what_it_cannot_change_about_a_member(office: 
 async def test_a_list_with_addresses_replaces_representatives_that_were_invented(
     office: Office,
 ) -> None:
-    """The released ``gongyue up`` invented them also where people sign in by e-mail."""
+    """Released versions of ``gongyue up`` created development representatives even with e-mail sign-in."""
     unit, csv_file = office.unit(), {"Content-Type": "text/csv"}
     await office.registrar.post("/v1/imports", content=a_list(unit), headers=csv_file, expect=202)
     await run_imports(office.database, ISSUER)

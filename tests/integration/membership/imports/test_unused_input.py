@@ -1,4 +1,4 @@
-"""Input that is not used is named: nobody believes that it counted."""
+"""Unused input is reported or rejected, never silently ignored."""
 
 from urllib.parse import urlencode
 

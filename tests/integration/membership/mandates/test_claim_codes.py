@@ -1,4 +1,4 @@
-"""Claim codes. An imported member gets its first representative by a code that works once."""
+"""Claim codes: single-use codes that give an imported member its first representative."""
 
 import csv
 import hashlib
@@ -18,7 +18,7 @@ REASONS = {"reasons": "The legal representative has died."}
 
 
 async def issue(office: Office, unit: Unit, *, released: bool = True) -> str:
-    """Issue a new code for a unit that has a representative. Another registrar releases it."""
+    """Issue a claim code for a unit that has a representative. If ``released``, a second registrar approves it."""
     issued = await office.registrar.post(f"{unit.path}/claim-code", REASONS, expect=201)
     if released:
         await second_registrar(office).post(f"/v1/claim-codes/{issued['batch_id']}/release")
@@ -26,12 +26,11 @@ async def issue(office: Office, unit: Unit, *, released: bool = True) -> str:
 
 
 def second_registrar(office: Office) -> Caller:
-    """Another registrar."""
     return office.app.as_("second registrar", Role.REGISTRAR)
 
 
 async def claim(office: Office, code: str, sub: str = "claimer", *, expect: int = 201) -> Json:
-    """Redeem a code as ``sub``. Returns the mandate, or the problem."""
+    """Redeem a claim code as ``sub`` and return the mandate or the error response."""
     body = {"code": code, "name": "王强"}
     answer: Json = await office.app.as_(sub).post("/v1/claims", body, expect=expect)
     return answer
@@ -96,7 +95,7 @@ async def test_only_the_digest_of_a_code_is_stored(office: Office) -> None:
 
 
 async def test_retried_request_gets_a_new_code(office: Office) -> None:
-    """The answer is not kept for the Idempotency-Key, because it contains the code."""
+    """The response is not stored under the Idempotency-Key, because it contains the code."""
     unit = await office.member()
     key = {"Idempotency-Key": "again"}
     path = f"{unit.path}/claim-code"
@@ -131,7 +130,7 @@ async def test_only_the_registrar_can_issue_codes(office: Office) -> None:
 async def test_one_registrar_alone_cannot_replace_the_representatives_of_a_member(
     office: Office,
 ) -> None:
-    """A code without reasons is refused. With reasons, the member is notified, and a second registrar must agree."""
+    """A code requires reasons. The member is notified, and a second registrar must approve the code."""
     unit = await office.member()
     refused = await office.registrar.post(f"{unit.path}/claim-code", expect=422)
     assert refused["code"] == "reasons_missing"
@@ -153,14 +152,14 @@ async def test_one_registrar_alone_cannot_replace_the_representatives_of_a_membe
 
 
 async def test_one_registrar_is_enough_if_the_rulebook_says_so(office: Office) -> None:
-    """A small association can have only one officer."""
+    """A small association may have just one officer."""
     await one_registrar_decides(office)
     code = await issue(office, await office.member(), released=False)
     await claim(office, code)
 
 
 async def test_members_of_an_import_get_their_codes_as_one_file(office: Office) -> None:
-    """Members that have a representative get none."""
+    """Members that already have a representative get no code."""
     job = await office.import_file(invented_member_list(3))
     path = f"/v1/imports/{job['id']}/claim-codes"
     answer = await office.registrar.ask("POST", path, expect=201)
@@ -175,7 +174,7 @@ async def test_members_of_an_import_get_their_codes_as_one_file(office: Office) 
     assert mandate["member_id"] == units[0]["member_id"]
     rest = await office.registrar.ask("POST", path, expect=201)
     assert units[0]["member_id"] not in rest.text
-    await claim(office, units[1]["code"], "another")  # the letter in the post still works
+    await claim(office, units[1]["code"], "another")  # the code from the first file still works
     late = next(u for u in csv.DictReader(io.StringIO(rest.text)) if u["code"])
     assert late["last_day"] == f"{await office.today() + 29 * DAY}"
     assert (late["contact_email"], late["page"][-12:]) == (
@@ -185,7 +184,7 @@ async def test_members_of_an_import_get_their_codes_as_one_file(office: Office) 
 
 
 async def codes(office: Office, **body: bool) -> list[dict[str, str]]:
-    """Issue and release a file with codes."""
+    """Issue and approve a batch of claim codes, and return the rows of its CSV file."""
     answer = await office.registrar.ask("POST", "/v1/claim-codes", body, expect=201)
     batch = httpx.URL(answer.headers["location"]).path
     await second_registrar(office).post(f"{batch}/release")
@@ -193,7 +192,7 @@ async def codes(office: Office, **body: bool) -> list[dict[str, str]]:
 
 
 async def test_members_without_a_representative_are_found_and_get_codes(office: Office) -> None:
-    """Those with a letter in the post get no second one, unless the registrar wants to remind them."""
+    """Members that already have an unused code get a second code only if the registrar asks for a reminder."""
     with_chair = await office.member()
     await office.import_file(invented_member_list(2))
     listed = await office.registrar.pages("/v1/members?represented=false")

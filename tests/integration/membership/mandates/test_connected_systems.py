@@ -1,4 +1,6 @@
-"""A representative connects the unit's own systems on a page of the provider, which asks the running service for everything."""
+"""A representative connects the unit's own systems on a page of the sign-in provider, which calls the membership
+API.
+"""
 
 import asyncio
 import json
@@ -28,7 +30,7 @@ GRANT = {"grant_type": "client_credentials"}
 
 @pytest.fixture
 def provider(office: Office, tmp_path: Path) -> Starlette:
-    """The provider as in a deployment, with the key that the service trusts."""
+    """The sign-in provider, configured as in a deployment, with the key that the service trusts."""
     return started(office, tmp_path)
 
 
@@ -39,7 +41,7 @@ def started(office: Office, folder: Path) -> Starlette:
 
 
 def browser_of(provider: Starlette, person: str = "") -> httpx.AsyncClient:
-    """A browser in which ``person`` is signed in at the provider."""
+    """Return an HTTP client in which ``person``, if given, is signed in at the provider."""
     cookies = {SESSION: issuer.proof(person, 3600)} if person else {}
     return httpx.AsyncClient(
         transport=httpx.ASGITransport(provider), base_url=SUITE.public_url, cookies=cookies
@@ -51,19 +53,19 @@ def page_of(unit: Unit, language: str = "en") -> str:
 
 
 def form_in(page: httpx.Response, name: str) -> dict[str, str]:
-    """The form for a system that is called ``name``, as the page has it."""
+    """Return the page's form data for connecting a system called ``name``."""
     (key,) = re.findall(r'name="key" value="([^"]+)"', page.text)
     return {"key": key, "name": name}
 
 
 def credential_in(page: httpx.Response) -> tuple[str, str]:
-    """The credential that a page shows."""
+    """Return the client ID and secret shown on the page."""
     id, secret = re.findall(r"<dt>client_\w+</dt><dd><code>([^<]+)", page.text)
     return id, secret
 
 
 def ends_in(page: httpx.Response) -> list[str]:
-    """What the buttons send that end the listed systems."""
+    """Return the values of the buttons that disconnect the listed systems."""
     return re.findall(r'name="end" value="([^"]+)"', page.text)
 
 
@@ -129,7 +131,7 @@ async def test_the_legal_representative_lets_a_system_read_with_the_same_credent
                 "/v1/me", headers=signed_in(answer.json()["access_token"])
             )
             assert [one["may_read"] for one in me.json()["mandates"]] == [may_read]
-    # An earlier release gives a system only what its scopes say, and hashes the fields that it gets.
+    # An earlier release grants a system only its scopes, and hashes the fields that it receives.
     given = [one.data for one in await office.announced(RepresentativeAppointed)][-3:]
     assert [one["scopes"] for one in given] == [["circulars"]] * 3
     assert [one.get("reads_all") for one in given] == [None, True, None]
@@ -150,7 +152,7 @@ async def test_a_form_that_is_sent_twice_connects_one_system(
         assert await machines(office) == 1
 
         listed = await chair.get(page_of(unit))
-        await chair.post(page_of(unit), data=form_in(listed, "Office"))  # another one
+        await chair.post(page_of(unit), data=form_in(listed, "Office"))  # a second system
         await chair.post(page_of(unit), data={"end": ends_in(listed)[0]})
         again = await chair.post(page_of(unit), data=form)
         assert (again.status_code, "client_secret" in again.text) == (409, False)
@@ -216,6 +218,6 @@ async def test_a_credential_is_not_called_wrong_while_the_api_is_down(tmp_path: 
 
 
 async def machines(office: Office) -> int:
-    """How many systems were ever appointed."""
+    """Count all systems that were ever appointed as representatives."""
     appointed = await office.announced(RepresentativeAppointed)
     return sum(one.data["kind"] == "machine" for one in appointed)

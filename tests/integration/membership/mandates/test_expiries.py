@@ -1,4 +1,4 @@
-"""A mandate that runs out is news: once before its end, and once after."""
+"""The expiry of a mandate is announced once in advance and once afterwards."""
 
 from datetime import timedelta
 
@@ -23,7 +23,7 @@ async def appoint(
 
 
 async def news(office: Office) -> list[tuple[str, bool]]:
-    """Whose mandates were announced, and whether as over. The registrars hear the same."""
+    """Return the name and ``is_over`` flag of each expiry event, and assert that registrars got the same events."""
     to_unit = [event.data for event in await office.announced(MandateExpiring)]
     assert to_unit == [event.data for event in await office.announced(MandateExpiryReported)]
     return [(data["name"], data["is_over"]) for data in to_unit]

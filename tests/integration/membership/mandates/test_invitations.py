@@ -51,7 +51,7 @@ async def test_open_invitations_are_listed_and_can_be_withdrawn(office: Office) 
 
 
 async def test_a_new_claim_code_does_not_end_invitations(office: Office) -> None:
-    """Registrars do not see invitations, which are the member's own affair."""
+    """Invitations are internal to the member, so registrars do not see them."""
     unit = await office.member()
     invitation = await invite(office, unit)
     await office.registrar.post(f"{unit.path}/claim-code", {"reasons": "x"}, expect=201)
@@ -95,7 +95,7 @@ async def test_an_invitation_expires(office: Office) -> None:
 
 
 async def test_who_represents_several_members_must_name_one(office: Office) -> None:
-    """Routes with the member in their path need no name."""
+    """Routes that have the member in their path work without selecting a member."""
     first, second = await office.member(), await office.member()
     for unit in (first, second):
         await accept(office, await invite(office, unit, scopes=["all"]), "both")

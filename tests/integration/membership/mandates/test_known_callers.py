@@ -1,4 +1,4 @@
-"""People whom the association knows, by what it has of them."""
+"""The ``is_known`` flag: whether the caller appears in the association's records."""
 
 import pytest
 
@@ -11,7 +11,7 @@ from tests.integration.membership.office import Office, particulars_of
 
 @pytest.fixture
 async def service(service: Service) -> Service:
-    """The service where an address names a person."""
+    """The membership service, configured to identify users by e-mail address."""
     return membership(service.settings, ALONE.model_copy(update={"subject_claim": "email"}))
 
 
@@ -28,7 +28,7 @@ async def test_the_association_knows_whom_it_has_on_its_lists(office: Office) ->
     }
     particulars = particulars_of(applying, contact_email="new@unit.example")
     await office.apply(applying, particulars=particulars, entrusted=[mandate])
-    await office.import_file(naming({listed: "Zhang@unit.example"}))  # nobody has released it
+    await office.import_file(naming({listed: "Zhang@unit.example"}))  # not yet approved
 
     known = {
         "an applicant": applying.liaison,

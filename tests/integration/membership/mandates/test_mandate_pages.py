@@ -1,4 +1,4 @@
-"""What a representative reads on the pages about a unit and its mandates."""
+"""Portal pages about a unit and its mandates, as a representative sees them."""
 
 import re
 from typing import Any
@@ -21,7 +21,7 @@ async def appoint(office: Office, unit: Unit, expect: int = 201, **changes: Any)
 
 
 def choice(unit: Unit) -> dict[str, str]:
-    """The form with which a visitor chooses ``unit``."""
+    """Return the form data that selects ``unit`` as the unit to act for."""
     return {"act_for": unit.member_id}
 
 

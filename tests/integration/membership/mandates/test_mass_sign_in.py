@@ -1,4 +1,6 @@
-"""The morning on which a ballot opens: all members sign in within minutes, and strangers have used up the limit before."""
+"""All members can sign in within minutes of a ballot opening, even after third parties exhausted the e-mail rate
+limit.
+"""
 
 import asyncio
 import json
@@ -33,7 +35,9 @@ AT_ONCE = 50
 
 
 class Network(httpx.AsyncBaseTransport):
-    """Connects the issuer with the API. Requests wait while it is not ``open``, and the next ``faults`` fail."""
+    """Transport from the sign-in provider to the API. Requests block until ``open`` is set; the next ``faults``
+    requests fail.
+    """
 
     def __init__(self, office: Office) -> None:
         self._api = httpx.ASGITransport(office.app.app)
@@ -55,7 +59,7 @@ class Network(httpx.AsyncBaseTransport):
 
 
 class Morning:
-    """The sign-in page behind a load balancer. ``now``: the clock of its codes."""
+    """Test driver for the sign-in page behind a load balancer. ``now`` is the fake clock for sign-in codes."""
 
     def __init__(self, network: Network, mails: Mailbox) -> None:
         self.network = network
@@ -68,7 +72,7 @@ class Morning:
         self._codes: dict[str, str] = {}
 
     def browser(self) -> httpx.AsyncClient:
-        """A new browser, whose address is in the header of the load balancer."""
+        """Return a new HTTP client with its own IP address in ``X-Forwarded-For``."""
         high, low = divmod(next(self._visitors), 250)
         passed = {"X-Forwarded-For": f"198.18.{high}.{low}, 100.64.3.7"}
         return httpx.AsyncClient(
@@ -76,7 +80,7 @@ class Morning:
         )
 
     async def code_for(self, address: str) -> str:
-        """The code in the last e-mail to ``address``, which can still be on its way."""
+        """Wait for an e-mail to ``address`` and return its sign-in code."""
 
         async def arrived() -> str:
             for email in self.mails.received[self._read :]:
@@ -87,7 +91,7 @@ class Morning:
         return await eventually(arrived)
 
     async def sign_in(self, address: str) -> None:
-        """Sign in with a new browser. Fails the test if that is not possible."""
+        """Sign in with a new browser and assert that it succeeds."""
         browser = self.browser()
         page = await browser.post(FORM, data={"address": address})
         assert (page.status_code, 'name="code"' in page.text) == (200, True)
@@ -96,7 +100,7 @@ class Morning:
         assert "/signed-in?code=" in done.headers.get("location", ""), done.text
 
     async def flood(self) -> None:
-        """Strangers want codes for many addresses until the limit is reached."""
+        """Request codes for unknown addresses until the rate limit is reached."""
         for first in range(0, MAILS, AT_ONCE):
             browser = self.browser()
             await asyncio.gather(
@@ -108,7 +112,7 @@ class Morning:
 
 
 def behind_a_load_balancer(configuration: str) -> str:
-    """Believes this machine, too, as if it were a private network."""
+    """Make the gateway configuration trust ``X-Forwarded-For`` from localhost."""
     return configuration.replace("set_real_ip_from 10.0.0.0/8;", "set_real_ip_from 127.0.0.0/8;")
 
 
@@ -137,7 +141,7 @@ async def morning(office: Office, tmp_path: Path) -> AsyncIterator[Morning]:
 
 
 async def members(office: Office, many: int) -> list[str]:
-    """The contact addresses of new members, who have not signed in before."""
+    """Import ``many`` new members and return their contact e-mail addresses."""
     job = await office.import_file(invented_member_list(many))
     assert job["status"] == "done"
     return [f"liaison{number:04}@unit{number:04}.example" for number in range(1, many + 1)]
@@ -164,7 +168,7 @@ async def test_nobody_learns_from_the_page_who_is_a_member(
     (member,) = await members(office, 1)
     await morning.browser().post(FORM, data={"address": "1@other.example"})
 
-    morning.network.open.clear()  # so the pages cannot depend on what the association knows
+    morning.network.open.clear()  # so the pages cannot depend on the API's response
     asked = (member, "liaison0002@unit0001.example", SECRETARY)
     pages = [await morning.browser().post(FORM, data={"address": who}) for who in asked]
     texts = {page.text.replace(who, "") for page, who in zip(pages, asked, strict=True)}
@@ -178,7 +182,7 @@ async def test_nobody_learns_from_the_page_who_is_a_member(
     assert await morning.code_for(SECRETARY)
 
     async def is_decided() -> bool:
-        return morning.network.answered == 2  # nobody asks about an officer
+        return morning.network.answered == 2  # officers need no API lookup
 
     await eventually(is_decided)
     assert sorted(str(email["To"]) for email in morning.mails.received) == sorted(

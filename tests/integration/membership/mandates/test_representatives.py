@@ -15,7 +15,7 @@ Scopes = list[str]
 async def appoint(
     office: Office, unit: Unit, sub: str, *scopes: str, expect: int = 201, **changes: Any
 ) -> Json:
-    """Appoint a representative as the unit's chair. Returns the representative, or the problem."""
+    """Appoint a representative as the unit's legal representative. Return the new mandate or the error response."""
     body = {
         "kind": "entrusted",
         "name": "李敏",
@@ -30,12 +30,12 @@ async def appoint(
 
 
 def removal_of(representative: Json) -> str:
-    """Path at which a representative is removed."""
+    """Return the URL path for removing a representative."""
     return path_of(representative) + "/removal"
 
 
 async def test_member_appoints_and_removes_a_representative(office: Office) -> None:
-    """Each change takes the next register version."""
+    """Each change increments the register version."""
     unit = await office.member()
     deputy = await appoint(office, unit, "deputy", "vote", "cases")
     assert (deputy["status"], deputy["scopes"]) == ("valid", ["cases", "vote"])
@@ -56,7 +56,7 @@ async def test_member_appoints_and_removes_a_representative(office: Office) -> N
 
 
 async def test_removed_representative_can_no_longer_act(office: Office) -> None:
-    """Representatives that it appointed earlier stay valid."""
+    """Mandates that the removed representative granted stay valid."""
     unit = await office.member()
     deputy = await appoint(office, unit, "deputy", "all")
     acting = office.acting_for(unit, "deputy")

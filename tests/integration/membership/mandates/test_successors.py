@@ -1,4 +1,4 @@
-"""The legal representative changes on the way. The former one does not get the company."""
+"""If the legal representative changes while an application or claim code is open, the predecessor gets no mandate."""
 
 import asyncio
 
@@ -50,14 +50,14 @@ async def test_the_registrar_who_approved_cannot_be_the_successor(office: Office
 
 
 async def letter(office: Office) -> dict[str, str]:
-    """A released code for a member that came from a list."""
+    """Import a member and return the CSV row of its approved claim code."""
     await office.import_file(a_list(office.unit()))
     (sent,) = await codes(office)
     return sent
 
 
 async def enter_successor(office: Office, member_id: str, days: int = 0) -> None:
-    """A registrar enters another legal representative, from today on or after ``days``."""
+    """Record a new legal representative as the registrar, effective in ``days`` days."""
     path = f"/v1/members/{member_id}"
     body = {"legal_representative": "王强", "valid_from": f"{await office.today() + days * DAY}"}
     headers = if_match(await office.registrar.get(path))

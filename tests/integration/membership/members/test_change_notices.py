@@ -1,4 +1,4 @@
-"""A unit hears of each change of its record."""
+"""A unit is notified of each change to its record."""
 
 from typing import Any
 
@@ -17,12 +17,12 @@ AGENT = "agent"
 
 
 async def told(office: Office) -> list[dict[str, Any]]:
-    """What units were told."""
+    """Return the payloads of all ``MemberRecordChanged`` events."""
     return [event.data for event in await office.announced(MemberRecordChanged)]
 
 
 async def with_agent(office: Office) -> Unit:
-    """A member that has given all powers to AGENT."""
+    """Create a member that has granted all scopes to ``AGENT``."""
     unit = await office.member()
     mandate = {"kind": "entrusted", "name": "李敏", "subject": {"sub": AGENT}, "scopes": ["all"]}
     await office.chair(unit).post(f"{unit.path}/representatives", mandate, expect=201)

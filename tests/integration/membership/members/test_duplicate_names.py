@@ -1,4 +1,4 @@
-"""One company with two identifiers would have two votes. So a person confirms a name that another unit has."""
+"""A name that another unit has must be confirmed, because a company registered twice would have two votes."""
 
 import re
 

@@ -1,4 +1,4 @@
-"""What the public and other members see of units that ceased."""
+"""The reason why a membership ended is hidden from the public and from other members."""
 
 import re
 from collections.abc import AsyncIterator
@@ -19,7 +19,7 @@ REASONS = re.compile(
 
 
 async def units_with_all_endings(office: Office) -> list[Unit]:
-    """Members and former members with every kind of ending, in months for which bulletins were published."""
+    """Create units with various kinds of termination, and advance the clock until a bulletin covers them."""
     staying = await office.member()
     withdrawn, cancelled, restored, readmitted, moot = [await office.member() for _ in range(5)]
     await office.withdraw(withdrawn)
@@ -45,7 +45,7 @@ async def units_with_all_endings(office: Office) -> list[Unit]:
 async def public_answers(
     office: Office, units: list[Unit]
 ) -> AsyncIterator[tuple[str, httpx.Response]]:
-    """Every public answer about the register, each with the template of its path."""
+    """Yield the path template and the response of every public request about the register."""
     requests = [
         ("/v1/members", "?status=member"),
         ("/v1/members", "?status=ceased"),
@@ -74,7 +74,7 @@ async def public_answers(
 
 
 async def test_public_answers_never_say_why_a_unit_ceased(office: Office) -> None:
-    """The test fails if it misses a route that is open to everyone."""
+    """The test also fails if a public route is not covered."""
     units = await units_with_all_endings(office)
     seen = set()
     async for template, answer in public_answers(office, units):
@@ -86,7 +86,8 @@ async def test_public_answers_never_say_why_a_unit_ceased(office: Office) -> Non
         for path, operations in document["paths"].items()
         if operations.get("get", {}).get("x-access") == "everyone"
     }
-    assert seen == {path for path in public if "{secret}" not in path}  # a calendar has one reader
+    # Calendar feed URLs are personal.
+    assert seen == {path for path in public if "{secret}" not in path}
 
 
 async def test_other_members_do_not_see_why_a_unit_ceased(office: Office) -> None:

@@ -1,4 +1,4 @@
-"""Changes of a member's particulars. Each change is valid from a day."""
+"""Changes to a member's details, each with an effective date."""
 
 from typing import Any
 
@@ -11,7 +11,7 @@ from tests.integration.membership.office import DAY, Office, Unit, facts
 
 
 async def change(office: Office, unit: Unit, **changes: Any) -> httpx.Response:
-    """Change the unit's particulars as its chair, with the current version in If-Match."""
+    """Update the unit's details as its legal representative, with the current version in If-Match."""
     chair = office.chair(unit)
     seen = await chair.get(unit.path)
     return await chair.ask("PATCH", unit.path, changes, headers=if_match(seen))

@@ -1,4 +1,4 @@
-"""What registrars find: members by their people, and what their colleagues have done."""
+"""Registrars can search members by person or e-mail address, and can see their colleagues' actions."""
 
 from deploy.demo.caller import path_of
 from deploy.demo.member_list import invented_member_list

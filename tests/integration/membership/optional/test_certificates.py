@@ -1,4 +1,4 @@
-"""Certificates of membership: who gets one, and who can read it."""
+"""Issuing and reading membership certificates."""
 
 import hashlib
 

@@ -1,4 +1,4 @@
-"""A person has one open deletion request, and its answer tells nothing about other people."""
+"""A person can have only one open deletion request, and the response reveals nothing about other people."""
 
 import asyncio
 

@@ -1,4 +1,4 @@
-"""The roll of a ballot: the members at its opening (Art. 27)."""
+"""The voter roll of a ballot consists of the members at its opening (Art. 27)."""
 
 from shared.contracts.amendments import RollRequested
 from shared.contracts.membership import RollCertified

@@ -1,4 +1,6 @@
-"""Random walk through the acts on three units. The register must stay consistent, however late the timers run."""
+"""Stateful property test: the register stays consistent under random actions on three units, however late timers
+run.
+"""
 
 import asyncio
 from collections import Counter
@@ -70,7 +72,10 @@ spans = st.sampled_from([timedelta(minutes=1), timedelta(hours=13), timedelta(da
 
 
 class Membership(RuleBasedStateMachine):
-    """Three units, their representatives, a case officer and the clock. A refusal is fine, any other error is not."""
+    """State machine of three units, their representatives, a case officer and the clock.
+
+    An action may be rejected with a business error. Any other exception fails the test.
+    """
 
     postgres: ClassVar[TestPostgres]
 
@@ -92,7 +97,7 @@ class Membership(RuleBasedStateMachine):
         return self.runner.run(act)
 
     async def attempt(self, act: Callable[[Transaction], Awaitable[T]]) -> T | None:
-        """Run ``act`` in a transaction. None if the act is refused; the transaction is then rolled back."""
+        """Run ``act`` in a transaction. If it is rejected with a business error, roll back and return None."""
         try:
             async with self.database.begin() as tx:
                 return await act(tx)
@@ -101,7 +106,7 @@ class Membership(RuleBasedStateMachine):
 
     @initialize()
     def all_units_are_members(self) -> None:
-        """One registrar is enough here, so that units can return."""
+        """Make all units members, under a rulebook that lets a single registrar readmit former members."""
         self.run(self.attempt(lambda tx: save_rulebook_copy(tx, one_is_enough(tx.now))))
         for unit in UNITS:
             self.becomes_a_member(unit)
@@ -357,7 +362,9 @@ class Membership(RuleBasedStateMachine):
         assert len(set(self.running.values())) == len(self.running)
 
     def teardown(self) -> None:
-        """Check that a roster built from all events, in reverse order, has the same members and passes the daily check."""
+        """Check that a roster built from all events, in reverse order, has the same members and passes the daily
+        check.
+        """
         self.the_timer_runs()
         self.register_versions_have_no_gap_and_an_unbroken_chain()  # reads the new events
         listener = Database(self.postgres.new_database(), zone=ZONE)
@@ -421,5 +428,5 @@ async def cancel(tx: Transaction, member_id: str, case_id: str, day: int | None)
 async def reversed_by_two(tx: Transaction, member_id: str) -> None:
     if ended := (await get_member(tx, member_id)).periods[-1].ended:
         await endings.reverse_ending(tx, ended.id, Reversal("2026-119", Subject(ISSUER, "first")))
-        if not (await get_member(tx, member_id)).is_member:  # else one was enough
+        if not (await get_member(tx, member_id)).is_member:  # otherwise one registrar was enough
             await endings.confirm_ending(tx, ended.id, Subject(ISSUER, "second"), None)

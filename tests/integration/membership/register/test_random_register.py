@@ -1,6 +1,4 @@
-"""A random walk over a register of thirty units. The register of each past day, the bulletins and the notices must agree with
-the rules written a second time.
-"""
+"""Random actions on thirty units. The register's history, bulletins and notifications must match a reference model."""
 
 import csv
 import io
@@ -18,11 +16,11 @@ from tests.support.register_rules import DatedValue, UnitRules, on, renamings
 pytestmark = pytest.mark.slow
 
 UNITS, STEPS = 30, 60
-OBJECTION_DAYS = 11  # ten whole days lie between the entry and its effect
+OBJECTION_DAYS = 11  # ten full days lie between recording a merger and its effective date
 
 
 class Walk:
-    """Thirty units and a registrar. ``rules``: what must be true of each, by its place in ``units``."""
+    """A random walk over thirty units. ``rules`` holds the expected state of each unit, in the order of ``units``."""
 
     def __init__(self, office: Office, seed: int) -> None:
         self.office = office
@@ -35,12 +33,12 @@ class Walk:
         self.count = 0
 
     def new(self, what: str) -> str:
-        """A name that nobody had."""
+        """Return a unique name that starts with ``what``."""
         self.count += 1
         return f"{what}{self.count}号"
 
     def one(self, *, member: bool) -> int | None:
-        """A unit that is a member, or is none."""
+        """Return the index of a random member (or non-member), or None if there is none."""
         found = [place for place, rules in enumerate(self.rules) if rules.is_member is member]
         return self.random.choice(found) if found else None
 
@@ -55,7 +53,7 @@ class Walk:
         self.rules[place].join(self.today, name, chair)
 
     async def is_renamed(self) -> None:
-        """Its chair or a registrar changes its name, today or from a later day on."""
+        """The legal representative or a registrar renames a member, effective today or later."""
         if (place := self.one(member=True)) is None:
             return
         unit, name = self.units[place], self.new("公司")
@@ -75,7 +73,7 @@ class Walk:
         self.told += [(unit.member_id, ["names"])] if by_registrar else []
 
     async def is_handed_over(self) -> None:
-        """The chair appoints a successor."""
+        """A member's legal representative appoints a successor."""
         if (place := self.one(member=True)) is None:
             return
         unit, name = self.units[place], self.new("代表")
@@ -104,7 +102,7 @@ class Walk:
         self.pass_to(self.today)
 
     async def leaves_by_mistake(self) -> None:
-        """A unit withdraws and takes that back on the same day. Nothing may show it."""
+        """A unit withdraws and retracts the withdrawal on the same day, which must leave no trace."""
         if (place := self.one(member=True)) is None:
             return
         unit = self.units[place]
@@ -115,7 +113,7 @@ class Walk:
             await chair.ask("DELETE", f"{unit.path}/withdrawal", expect=200)
 
     async def merges(self) -> None:
-        """Two registrars record a merger, and nobody objects."""
+        """Two registrars record a merger, without an objection."""
         place, into = self.one(member=True), self.one(member=True)
         if place is None or into is None or place == into:
             return
@@ -153,7 +151,7 @@ class Walk:
         assert (job["status"], job["rows_refused"]) == ("done", 0)
 
     def pass_to(self, today: date) -> None:
-        """Let the memberships end that are due by ``today``. A merger into a unit that has left does not happen."""
+        """Apply the terminations that are due by ``today`` to the model. A merger into a unit that has left lapses."""
         due = [
             (rules.leaves_on, rules.merges_into is not None, place)
             for place, rules in enumerate(self.rules)
@@ -168,7 +166,7 @@ class Walk:
                     other.leaves_on = other.merges_into = None
 
     async def step(self) -> None:
-        """Let up to a week pass, and one thing happen."""
+        """Advance the clock by up to a week and perform one random action."""
         if days := self.random.randint(0, 7):
             await self.office.advance(days * DAY)
         self.today = await self.office.today()
@@ -178,13 +176,13 @@ class Walk:
         await self.random.choice(acts)()
 
     def by_id(self) -> dict[str, UnitRules]:
-        """The rules of the units that are or were members."""
+        """Return the expected state of each current or former member, by member ID."""
         pairs = zip(self.units, self.rules, strict=True)
         return {unit.member_id: rules for unit, rules in pairs if unit.member_id}
 
 
 async def check_days(walk: Walk, first: date) -> None:
-    """The register of every tenth day names the members of that day, as they were called."""
+    """Assert that the register of every tenth past day lists that day's members under their names of that day."""
     for back in range(0, (walk.today - first).days + 1, 10):
         day = walk.today - timedelta(days=back)
         listed = await walk.office.registrar.pages(f"/v1/members?as_of={day}")
@@ -200,7 +198,7 @@ async def check_days(walk: Walk, first: date) -> None:
 
 
 async def check_bulletins(walk: Walk) -> None:
-    """Each bulletin names exactly the units that joined, left and were renamed in its month."""
+    """Assert that each bulletin lists exactly the units that joined, left or were renamed in its month."""
     for summary in await walk.office.public.pages("/v1/bulletins"):
         edition = await walk.office.public.get(f"/v1/bulletins/{summary['number']}")
         days = date.fromisoformat(edition["from_day"]), date.fromisoformat(edition["to_day"])

@@ -96,7 +96,7 @@ async def test_register_of_a_future_or_malformed_day_is_refused(office: Office) 
 
 
 async def test_days_are_computed_in_the_organs_time_zone(office: Office) -> None:
-    """Instants are in UTC."""
+    """Timestamps are in UTC."""
     tomorrow = await office.today() + DAY
     await office.clock.advance_to(start_of(tomorrow, ZONE) + timedelta(minutes=30))
     unit = await office.member()
@@ -128,7 +128,7 @@ async def test_members_can_be_searched_by_name_identifier_and_sector(office: Off
 
 
 async def test_a_search_finds_what_people_mean(office: Office) -> None:
-    """Another width, other brackets, traditional characters, or only the end of the identifier."""
+    """Search ignores character width, brackets and traditional characters, and matches the end of an identifier."""
     unit = await office.member(office.unit("北京澄岚（网络）科技有限公司"))
     await office.member()
     number = unit.identifier
@@ -239,7 +239,7 @@ async def test_movements_show_who_joined_and_ceased_without_a_reason(office: Off
 
 
 async def test_every_change_has_the_next_version_and_chain_head(office: Office) -> None:
-    """The test computes every chain head again from the published events."""
+    """The test recomputes every chain head from the published events."""
     unit, other = await office.member(), await office.member()
     chair = office.chair(unit)
     body = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "deputy"}, "scopes": ["vote"]}
@@ -284,7 +284,7 @@ async def test_the_original_of_every_change_has_the_hash_in_the_public_log(offic
         assert json.loads(original[32:])["register_version"] == version
         is_own = member == unit.member_id
         await office.chair(unit).ask("GET", path, expect=200 if is_own else 403)
-    path = f"{unit.path}/changes/3/original"  # the other unit's
+    path = f"{unit.path}/changes/3/original"  # a change of the other unit
     await office.chair(unit).ask("GET", path, expect=404)
 
 
