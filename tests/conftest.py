@@ -1,4 +1,4 @@
-"""Servers of the whole run, and what every tier needs."""
+"""Session-wide servers, and fixtures shared by all test tiers."""
 
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
@@ -16,7 +16,7 @@ logs.configure(json=False, level="WARNING")
 
 @pytest.fixture(scope="session")
 def postgres() -> Iterator[TestPostgres]:
-    """One PostgreSQL server for the run."""
+    """The PostgreSQL server shared by all tests."""
     postgres = TestPostgres()
     postgres.server.start()
     yield postgres
@@ -50,14 +50,14 @@ def _responses_are_declared(received_responses: set[Received]) -> Iterator[None]
 
 @pytest.fixture(scope="session")
 def rabbit() -> Iterator[RabbitNode]:
-    """One RabbitMQ node for the run; tests that break it start their own."""
+    """The RabbitMQ node shared by all tests. Tests that break the broker use a separate node."""
     with RabbitNode() as node:
         yield node
 
 
 @pytest.fixture
 async def new_database(postgres: TestPostgres) -> AsyncIterator[Callable[[], Awaitable[Database]]]:
-    """Makes databases that have the floor's tables only; closed when the test ends."""
+    """A factory of databases that contain only the tables common to all services. They are closed after the test."""
     opened: list[Database] = []
 
     async def make() -> Database:
@@ -78,7 +78,7 @@ def second_node() -> Iterator[RabbitNode]:
 
 @pytest.fixture
 def breakable_rabbit(second_node: RabbitNode) -> RabbitNode:
-    """A node that a test can kill. The next test gets a new one."""
+    """A RabbitMQ node that a test may kill. It is restarted for the next test."""
     if not second_node.is_running:
         second_node.stop()
     second_node.start()

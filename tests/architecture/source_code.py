@@ -14,7 +14,7 @@ from shared.service import Service
 ROOT = Path(__file__).parents[2]
 SOURCE_PACKAGES = ("shared", "services", "deploy")
 SERVICES = sorted(file.parent.name for file in ROOT.glob("services/*/service.py"))
-"""The services with a database. The pages and sign-in are not among them."""
+"""The names of the services that have a database. The portal and the sign-in service are not included."""
 
 
 def sources(*folders: str) -> list[Path]:
@@ -31,7 +31,6 @@ def module_name(file: Path) -> str:
 
 @cache
 def tree_of(file: Path) -> ast.Module:
-    """The syntax tree of ``file``."""
     return ast.parse(file.read_text(encoding="utf-8"))
 
 
@@ -45,7 +44,9 @@ def imports_of(file: Path) -> Iterator[tuple[str, str | None]]:
 
 
 def subjects_of(service: str) -> list[str]:
-    """The subject packages of ``service``, from the bottom to the top, as ``.importlinter`` orders them."""
+    """Return the feature packages of ``service``, from the lowest layer to the highest, as ordered in
+    ``.importlinter``.
+    """
     contracts = ConfigParser()
     contracts.read(ROOT / ".importlinter")
     layers = contracts[f"importlinter:contract:{service}"]["layers"].split()
@@ -53,14 +54,16 @@ def subjects_of(service: str) -> list[str]:
 
 
 def layer_files(service: Path, layer: str) -> list[Path]:
-    """The files of ``layer`` in the folder ``service``: at its root, in its subjects and in its optional features."""
+    """Return the files of ``layer`` in the folder ``service``: at its root, in its packages and in its optional
+    features.
+    """
     homes = [service, *service.glob("*/"), *service.glob("optional/*/")]
     patterns = (f"{layer}.py", f"{layer}/**/*.py")
     return sorted({file for home in homes for pattern in patterns for file in home.glob(pattern)})
 
 
 def declared(service: str) -> Service:
-    """The ``Service`` object of ``service``."""
+    """Build the ``Service`` declaration of the service with this name."""
     declaration: Service = getattr(import_module(f"services.{service}.service"), service)()
     return declaration
 

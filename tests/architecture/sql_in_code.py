@@ -1,4 +1,4 @@
-"""Finds the calls that run SQL, and the texts that they run."""
+"""Finds the calls that execute SQL, and the SQL strings that they execute."""
 
 import ast
 from collections.abc import Iterator
@@ -14,7 +14,10 @@ RUN = {"one", "row", "rows", "run", "value"}
 
 @dataclass(frozen=True)
 class SqlText:
-    """A text at ``place``. ``passed``: the names of the values in its call, or None if the call unpacks a dict."""
+    """An SQL string and its location in the source code.
+
+    ``passed`` holds the names of the bind parameters in the call, or None if the call unpacks a dict.
+    """
 
     place: str
     clause: TextClause
@@ -22,7 +25,7 @@ class SqlText:
 
 
 def statements_run(tree: ast.AST) -> Iterator[tuple[ast.expr, ast.Call]]:
-    """The statements in ``tree`` that are passed to a ``Reader`` or ``Transaction`` to be run, each with its call."""
+    """Yield each statement in ``tree`` that a ``Reader`` or ``Transaction`` executes, together with the call."""
     for node in ast.walk(tree):
         if isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute) and node.args:
             if node.func.attr in RUN and _is_reader(node.func.value):
@@ -32,7 +35,7 @@ def statements_run(tree: ast.AST) -> Iterator[tuple[ast.expr, ast.Call]]:
 
 
 def texts_in(*folders: str) -> Iterator[SqlText]:
-    """The SQL texts that the files below ``folders`` run. They stand in the call, or in a constant."""
+    """Yield the SQL strings that the files below ``folders`` execute, whether inline or defined as constants."""
     for file in sources(*folders):
         for statement, call in statements_run(tree_of(file)):
             names = frozenset(keyword.arg or "**" for keyword in call.keywords)

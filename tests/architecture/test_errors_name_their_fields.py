@@ -1,4 +1,4 @@
-"""Each rule that refuses a value names its field, or is listed here with the reason why it cannot."""
+"""Every validation error points to the invalid field, or is listed here with the reason why it cannot."""
 
 import ast
 from pathlib import Path
@@ -29,7 +29,7 @@ KINDS = {
 
 
 def raised_without_place() -> set[str]:
-    """The names of all classes that are raised or made somewhere without ``pointers`` or ``errors``."""
+    """Return the names of all classes that are raised or instantiated anywhere without ``pointers`` or ``errors``."""
     found = set()
     for file in (*ROOT.glob("services/**/*.py"), *ROOT.glob("shared/**/*.py")):
         for node in ast.walk(ast.parse(file.read_text("utf-8"))):

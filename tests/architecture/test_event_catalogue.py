@@ -49,7 +49,7 @@ def test_publishers_answer_the_replay_requests_of_their_consumers(service: str) 
 
 @each_service
 def test_every_event_of_a_service_is_published_by_a_use_case(service: str) -> None:
-    """Except those that ``shared`` publishes for every service: about replays, and about acts that need two officers."""
+    """Events that ``shared`` publishes for every service are exempt: replay requests and two-person approvals."""
     common = (declared(service).replay_request, declared(service).pending_event)
     announced = {event for event in published_by(service) if event not in common}
     assert {event.__name__ for event in announced} <= constructed_by(service)

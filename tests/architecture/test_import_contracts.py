@@ -1,4 +1,4 @@
-"""The code keeps the import contracts in ``.importlinter``, and each contract detects a violation."""
+"""The code satisfies the import contracts in ``.importlinter``, and each contract detects a violation."""
 
 import re
 import shutil
@@ -127,7 +127,7 @@ def test_the_violations_together_break_every_contract(copy: Path) -> None:
     assert {contract for contract, _, _ in VIOLATIONS} == set(contracts().values())
 
 
-@pytest.mark.soak  # a second each
+@pytest.mark.soak  # each case takes a second
 @pytest.mark.parametrize(("contract", "module", "imported"), VIOLATIONS)
 def test_each_violation_alone_breaks_its_contract(
     copy: Path, contract: str, module: str, imported: str

@@ -67,7 +67,7 @@ def test_a_module_with_a_side_effect_is_detected(code: str, tmp_path: Path) -> N
 
 
 def test_commands_that_only_call_the_api_import_of_the_services_only_the_signer() -> None:
-    """So that they start quickly: `gongyue token` is called before most requests."""
+    """These commands must start quickly: ``gongyue token`` is called before most requests."""
     fresh_python(
         "import sys, deploy.cli\n"
         "assert sys.modules.keys().isdisjoint({'structlog', 'uvloop'})\n"

@@ -1,6 +1,7 @@
-"""Every service is a list of subjects with the same layers, and each layer uses only the libraries meant for it.
+"""Every service consists of feature packages with the same layers, and each layer uses only its allowed libraries.
 
-Each check takes the folder of a service and returns its violations, so that it can also run on a copy with a planted one.
+Each check takes the folder of a service and yields its violations, so that it can also run on a copy with a deliberate
+violation.
 """
 
 import ast
@@ -107,7 +108,11 @@ def forbidden_libraries(service: Path) -> Iterator[str]:
 
 
 def impure_domains(service: Path) -> Iterator[str]:
-    """A domain imports domains and errors of its service, and the kernel. Errors import no domain."""
+    """Yield forbidden imports in the ``domain`` and ``errors`` layers.
+
+    A domain module may import the kernel and its service's domain and error modules. An error module may not import a
+    domain module.
+    """
     for layer, lower in (("domain", "domain|errors"), ("errors", "errors")):
         allowed = rf"shared\.kernel\.|services\.{service.name}\.(optional\.)?\w+\.({lower})\."
         for file in layer_files(service, layer):
@@ -118,14 +123,14 @@ def impure_domains(service: Path) -> Iterator[str]:
 
 
 def commits_and_rollbacks(service: Path) -> Iterator[str]:
-    """``shared`` opens and commits one transaction per request."""
+    """Yield the locations of commits and rollbacks. Only ``shared`` manages transactions, one per request."""
     for file, node in nodes_in(service):
         if isinstance(node, ast.Attribute) and node.attr in {"commit", "rollback"}:
             yield f"{file}:{node.lineno}"
 
 
 def misplaced_tables(service: Path) -> Iterator[str]:
-    """A service finds only the tables in its ``tables`` modules."""
+    """Yield the locations of columns defined outside ``tables`` modules, where the service would not discover them."""
     allowed = layer_files(service, "tables")
     for file, node in nodes_in(service):
         is_column = isinstance(node, ast.Call) and ast.unparse(node.func) == "Column"

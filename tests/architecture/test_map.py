@@ -1,4 +1,4 @@
-"""The map and the pages on the architecture name only what the code has."""
+"""The code map and the architecture pages refer only to files and names that exist."""
 
 import ast
 import re

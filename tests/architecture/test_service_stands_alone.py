@@ -18,7 +18,7 @@ TOOLS = {
     "xlsxwriter",
 }
 LATER = {"holidays", "httpx", "jwt"}
-"""What a service loads when a request needs it, so that it starts sooner."""
+"""Libraries that a service imports lazily, to start faster."""
 
 STARTING = """
 import sys

@@ -13,7 +13,7 @@ LINES_OF_A_FUNCTION = 60
 
 
 def too_long(file: Path) -> Iterator[str]:
-    """``file`` and its functions, as far as they exceed the limits."""
+    """Yield ``file`` and each of its functions if they exceed the line limits."""
     if len(file.read_text(encoding="utf-8").splitlines()) > LINES_OF_A_FILE:
         yield str(file)
     for node in ast.walk(tree_of(file)):

@@ -1,6 +1,7 @@
 """SQL statements are built once, not per call: as plain text, as constants, or in cached functions.
 
-SQLAlchemy computes the cache key of a statement object once. Building a large expression for each call takes longer than running it.
+SQLAlchemy computes the cache key of a statement object once. Building a large expression for each call takes longer
+than running it.
 """
 
 import ast
@@ -43,7 +44,7 @@ def is_written_once(statement: ast.expr) -> bool:
 
 
 def values_of(function: Any) -> list[Any]:
-    """The types of the parameters of a statement function that can have unlimited different values."""
+    """Return the parameter types of a cached statement builder that allow an unbounded number of values."""
     hints = get_type_hints(function.__wrapped__)
     made = hints.pop("return")
     if not issubclass(get_origin(made) or made, Executable):

@@ -1,4 +1,6 @@
-"""mypy can see what a store returns. Use cases only pass a ``Row`` on to a response, and never read its columns."""
+"""Store functions have precise return types. Use cases only pass a ``Row`` on to a response and never read its
+columns.
+"""
 
 import ast
 import re
@@ -21,7 +23,7 @@ def return_types(trees):
 
 
 def rows_read_in(tree, returning_rows):
-    """The calls of ``returning_rows`` whose result is neither returned nor discarded."""
+    """Return the calls of the functions in ``returning_rows`` whose result is neither returned nor discarded."""
     passed_on = {node.value for node in ast.walk(tree) if isinstance(node, ast.Return | ast.Expr)}
     return [
         ast.unparse(node.value.func)

@@ -57,13 +57,13 @@ GOALS: Mapping[str, Callable[[Servers], Coroutine[Any, Any, Measured]]] = {
     "big_list": big_list.measure,
     "large_bodies": large_bodies.measure,
 }
-"""All goals by name. To add one, write a module with a function ``measure`` and add a line here."""
+"""All benchmarks ("goals") by name. To add one, write a module with a function ``measure`` and list it here."""
 
 FOLDER = Path(".cache/bench")
 
 
 def main() -> int:
-    """Run the given goals, or all. Returns the exit status: 1 if data were lost or duplicated."""
+    """Run the given benchmarks, or all of them. Return the exit status: 1 if data was lost or duplicated."""
     parser = argparse.ArgumentParser(
         prog="python -m tests.bench",
         description="Compares the suite's speed with other implementations. Missed targets are"

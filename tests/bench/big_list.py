@@ -26,11 +26,11 @@ from tests.support.ports import free_port
 
 ROWS = size(5_000, 50)
 KNOWN = size(200, 2)
-"""The members that are changed in turn, because each change makes a member's record longer."""
+"""The number of members that are updated in rotation, because each update makes a member's record longer."""
 QUIET_SECONDS = size(5, 1)
 PAUSE, LOOK_PAUSE = 0.2, 0.5
 SignIn = Callable[[], Caller]
-"""Tokens end after 15 minutes, so each request has a new one."""
+"""Returns a client with a new token. It is called for each request, because tokens expire after 15 minutes."""
 CSV = {"Content-Type": "text/csv"}
 LISTS = (
     "/v1/members?represented=false",
@@ -38,11 +38,11 @@ LISTS = (
     "/v1/members?q=a",
     "/v1/members?sector=access_service&status=ceased",
 )
-"""Requests that look at the whole register."""
+"""Requests that scan the whole member register."""
 
 
 async def measure(_servers: Servers, rows: int = ROWS) -> Measured:
-    """The waits of a reader and of a registrar who changes a member, without an import and during one."""
+    """Measure the latency of listing members and of updating a member before, during and after an import."""
     async with _suite() as registrar:
         await _imported(registrar, invented_member_list(KNOWN, seed=1), [])
         quiet = await _waits_during(registrar, asyncio.sleep(QUIET_SECONDS))
@@ -68,7 +68,7 @@ async def measure(_servers: Servers, rows: int = ROWS) -> Measured:
 
 
 async def _waits_during(registrar: SignIn, act: Awaitable[object]) -> dict[str, list[float]]:
-    """How long each request took while ``act`` was running, in milliseconds."""
+    """Return the latencies of reads and updates while ``act`` runs, in milliseconds."""
     members = cycle((await registrar().get(f"/v1/members?limit={KNOWN}"))["items"])
 
     async def read() -> float:
@@ -82,7 +82,7 @@ async def _waits_during(registrar: SignIn, act: Awaitable[object]) -> dict[str, 
         while (
             await registrar().ask("PATCH", path, {"contact_phone": phone}, headers=headers)
         ).is_error:
-            pass  # 503: it has waited for the lock too long
+            pass  # 503 after a lock timeout: retry
         return (time.monotonic() - begun) * 1000
 
     over = asyncio.Event()
@@ -111,7 +111,7 @@ async def _repeated(
 
 
 async def _imported(registrar: SignIn, file: bytes, seen: list[int]) -> None:
-    """Import a list, and add the number of finished rows to ``seen`` until the end."""
+    """Import a member list and poll until it finishes, appending each progress count to ``seen``."""
     job: dict[str, Any] = await registrar().post(
         "/v1/imports", content=file, headers=CSV, expect=202
     )
@@ -125,7 +125,7 @@ async def _imported(registrar: SignIn, file: bytes, seen: list[int]) -> None:
 
 @asynccontextmanager
 async def _suite() -> AsyncIterator[SignIn]:
-    """Run ``gongyue up`` on a new folder until the block ends. Yields how a registrar signs in."""
+    """Run ``gongyue up`` in a temporary folder until the block ends. Yield a factory of registrar clients."""
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as name:
         port = free_port()
         process = await asyncio.create_subprocess_exec(

@@ -23,7 +23,7 @@ CLAIM_CODE = f"/v1/members/{MEMBER}/claim-code"
 
 
 async def measure(servers: Servers) -> Measured:
-    """The median time of a public read with and without the crowd."""
+    """Measure the median latency of a public read with and without the background load."""
     (membership,) = (service for service in services() if service.name == "membership")
     url = await servers.migrated("membership", membership.migrations)
     await fill(url, *REGISTER)

@@ -1,4 +1,4 @@
-"""The requests that frontends send all day, compared with a textbook ORM app that does the same work."""
+"""The most frequent API requests, compared with a textbook ORM app that does the same work."""
 
 import asyncio
 import json
@@ -26,7 +26,7 @@ from tests.support.suite import ISSUER
 
 SECONDS, CONNECTIONS = size(2, 1), 16
 OWED = 0.8
-"""Our speed, divided by that of the textbook app."""
+"""The target for our throughput divided by that of the textbook app."""
 
 MEMBERS, SECTOR = size(1_200, 20), "access_service"
 CASE = f"cas_{1:032x}"
@@ -97,7 +97,7 @@ Urls = Mapping[str, str]
 class Everyday:
     """A request to one of our services, and the textbook app's request for the same fields.
 
-    ``claims``: those of the token. Without any, it is a public read.
+    ``claims`` are the claims of the access token. If empty, the request is anonymous.
     """
 
     what: str
@@ -140,7 +140,9 @@ REQUESTS = (
 
 
 async def measure(servers: Servers) -> Measured:
-    """Requests per second of one process. Public reads go through the gateway, which keeps them for a second."""
+    """Measure the requests per second of one process. Public reads go through the gateway, which caches them for a
+    second.
+    """
     ratios, figures = [], []
     with tempfile.TemporaryDirectory(dir="/tmp") as name:
         folder = Path(name)
@@ -186,7 +188,7 @@ def _rate(url: str, *options: str) -> Callable[[], Awaitable[float]]:
 
 @asynccontextmanager
 async def _running(servers: Servers, folder: Path) -> AsyncIterator[tuple[Urls, Urls]]:
-    """Run the apps with full databases. Yields their URLs by name, and those of their gateways."""
+    """Run the apps on populated databases. Yield their URLs and their gateways' URLs, by name."""
     migrated = {
         service.name: await servers.migrated(service.name, service.migrations)
         for service in services()

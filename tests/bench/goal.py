@@ -6,11 +6,11 @@ from dataclasses import dataclass, field
 from statistics import median, quantiles
 
 BRIEFLY = "--briefly"
-"""The option that runs each goal for a moment on small data. The tests use it to see that all goals work."""
+"""The option that runs each benchmark briefly on little data. The tests use it as a smoke test."""
 
 
 def size(whole: int, brief: int) -> int:
-    """A size or a time: ``whole``, or ``brief`` with the option ``--briefly``."""
+    """Return the size or duration ``whole``, or ``brief`` if the option ``--briefly`` is given."""
     return brief if BRIEFLY in sys.argv else whole
 
 
@@ -19,9 +19,10 @@ REPETITIONS = size(3, 1)
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Ratio:
-    """Our figures compared with a peer's, that is another implementation or a limit. One figure per repetition, in ``unit``.
+    """Our measurements compared with those of a peer: another implementation or a fixed limit.
 
-    The target is ``at_least`` (more is better) or ``at_most`` (less is better) times the peer's median. It can be missing.
+    There is one value per repetition, in ``unit``. The optional target is ``at_least`` (more is better) or ``at_most``
+    (less is better) times the peer's median.
     """
 
     what: str
@@ -55,7 +56,7 @@ class Count:
 
     @property
     def agrees(self) -> bool:
-        """True if none are lost or duplicated."""
+        """True if no items were lost or duplicated."""
         return self.expected == self.found
 
 
@@ -70,7 +71,7 @@ class Figure:
 
 @dataclass(frozen=True, slots=True)
 class Measured:
-    """All results of one goal."""
+    """All results of one benchmark."""
 
     ratios: Sequence[Ratio] = field(default=())
     counts: Sequence[Count] = field(default=())
@@ -81,7 +82,10 @@ Variant = Callable[[], Awaitable[float]]
 
 
 async def interleaved(*variants: Variant, repetitions: int = REPETITIONS) -> list[list[float]]:
-    """Measure the variants in turns (A B A B …), so that other load on the machine affects all. Returns their figures."""
+    """Run the variants alternately (A B A B …) and return the measurements of each.
+
+    Alternating makes other load on the machine affect all variants.
+    """
     figures: list[list[float]] = [[] for _ in variants]
     for _ in range(repetitions):
         for measured, variant in zip(figures, variants, strict=True):
@@ -90,5 +94,4 @@ async def interleaved(*variants: Variant, repetitions: int = REPETITIONS) -> lis
 
 
 def p99(figures: Sequence[float]) -> float:
-    """The 99th percentile."""
     return quantiles(figures, n=100, method="inclusive")[98]

@@ -104,7 +104,7 @@ class Workload:
         }
 
     async def publish(self, bus: RabbitBus) -> int:
-        """Put the changes into the listener's queue in order, every tenth of them twice; how many that makes."""
+        """Publish the changes in order, every tenth of them twice. Return the number of messages published."""
         copies = 0
         for start in range(0, len(self.sent), PUBLISHED_AT_ONCE):
             batch = self.sent[start : start + PUBLISHED_AT_ONCE]

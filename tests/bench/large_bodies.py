@@ -79,7 +79,9 @@ class Meter:
                 self.growths[what] = (_memory("VmHWM") - before) / 1e6
 
     async def send(self, world: World, what: str, request: Request, *, valid: bool | None) -> Any:
-        """Measure one request. ``valid``: whether it must succeed or be refused. None allows both."""
+        """Measure one request. ``valid`` is True if it must succeed, False if it must be rejected, None if either is
+        allowed.
+        """
         content = request.content if request.json is None else large.as_json(request.json)
         headers = {"Content-Type": "application/json", **request.headers}
         headers |= world.headers(request.by, request.own)
@@ -109,10 +111,10 @@ class Meter:
 
 
 async def measure(servers: Servers) -> Measured:
-    """The five longest waits and the five largest growths, each against its limit."""
+    """Report the five highest latencies and the five largest memory increases, each compared with its limit."""
     meter = Meter()
     async with running_world(await asyncio.to_thread(fresh_services, servers.postgres)) as world:
-        keep_what_exists()  # as a server does at its start
+        keep_what_exists()  # as a server does at startup
         await _found_convention(meter, world)
         await _draft_proposals(meter, world)
     async with peopled_world(servers.postgres) as world:
@@ -138,7 +140,7 @@ def _highest(values: Mapping[str, float], what: str, unit: str, limit: float) ->
 
 
 async def _found_convention(meter: Meter, world: World) -> None:
-    """The routes that succeed only once."""
+    """Measure the routes that import and found the convention, which succeed only once."""
     importing = Request("POST", "/v1/convention/imports", Who.SECRETARY)
     for what, text, valid in (
         ("a convention of one-word lines", "词\n" * 149_000, False),
@@ -207,7 +209,7 @@ def _invalid(route: ServiceRoute, request: Request) -> Iterator[tuple[str, Reque
 
 
 def _valid(route: ServiceRoute, request: Request) -> Request:
-    """``request`` with the largest file, or with each text as long as its field allows."""
+    """Return ``request`` with the largest allowed file, or with each string at its field's maximum length."""
     if route.name == "take_bounce":
         return replace(request, content=large.bounce(route.body_rule.limit))
     if not route.body_rule.is_json:
@@ -231,7 +233,7 @@ def _with_long_texts(body_type: Any, body: dict[str, Any]) -> dict[str, Any]:
 
 
 def _places(value: Any) -> Iterator[tuple[Any, Any]]:
-    """The texts in a body, except the answers of a reply, which must fit their questions."""
+    """Yield (container, key) for each string in a body, except reply slip answers, which must match their questions."""
     for name, inner in value.items() if isinstance(value, dict) else enumerate(value):
         if isinstance(inner, str):
             yield value, name
@@ -267,7 +269,10 @@ async def _member_lists(meter: Meter, world: World) -> None:
 
 
 async def _longest_wait(http: httpx.AsyncClient, over: asyncio.Event) -> float:
-    """A wait counts from when the request was due, because the client shares the event loop with the suite."""
+    """Poll ``/livez`` until ``over`` is set, and return the highest latency in seconds.
+
+    Latency counts from when the request was due, because the client shares the event loop with the suite.
+    """
     longest = 0.0
     while not over.is_set():
         due = time.perf_counter() + PAUSE
@@ -278,7 +283,10 @@ async def _longest_wait(http: httpx.AsyncClient, over: asyncio.Event) -> float:
 
 
 def _reset_peak_memory() -> int:
-    """Return free memory to Linux, so that it cannot hide growth. Returns the resident bytes."""
+    """Reset the peak memory counter and return the resident size in bytes.
+
+    Free memory is first released to the operating system, so that it cannot hide growth.
+    """
     gc.collect()
     ctypes.CDLL(None).malloc_trim(0)
     Path("/proc/self/clear_refs").write_text("5")

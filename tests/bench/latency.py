@@ -37,7 +37,7 @@ class Course:
         self._begun[id] = time.monotonic()
 
     def end(self, id: str, instant: float) -> None:
-        """Record its end. If it arrives twice, the first time counts."""
+        """Record the end of an event. If the event arrives twice, the first arrival counts."""
         self._ended.setdefault(id, instant)
         self._progress.set()
 

@@ -1,4 +1,4 @@
-"""A mail server in its own process, which answers each e-mail after a while and keeps none."""
+"""An SMTP server in its own process that accepts each e-mail after a short delay and discards it."""
 
 import asyncio
 import subprocess

@@ -1,7 +1,8 @@
-"""One morning on ``gongyue serve``: the representatives of all members sign in by e-mail and read a circular.
+"""Load test of ``gongyue serve``: the representatives of all members sign in by e-mail and read a circular.
 
-They arrive at even intervals, from the moment at which it is issued, so its letters leave meanwhile. Then come the costs of public
-pages, which nothing caches here, and more visitors than the process can answer. There is no proxy and no TLS in between.
+They arrive at a constant rate from the moment the circular is issued, so its e-mails are being sent at the same time.
+The benchmark then measures the CPU cost of public pages (uncached here) and the behavior under overload. There is no
+proxy and no TLS.
 """
 
 import asyncio
@@ -31,7 +32,7 @@ FIRST_ADDRESS = IPv4Address("198.18.0.1")
 
 
 async def measure(_servers: Servers) -> Measured:
-    """Waits in seconds, refusals, and what the process uses."""
+    """Measure latencies in seconds, rejected requests, and the CPU and memory use of the server process."""
     limits = httpx.Limits(max_connections=None, max_keepalive_connections=10)
     async with mailbox(MAIL_SECONDS) as mails, httpx.AsyncHTTPTransport(limits=limits) as wire:
         with (
@@ -58,7 +59,10 @@ async def measure(_servers: Servers) -> Measured:
 async def _morning(
     server: SmallServer, wire: httpx.AsyncBaseTransport, codes: Codes
 ) -> tuple[list[Figure], int]:
-    """Whoever is refused begins again after five seconds, and that counts as waiting."""
+    """Let every representative sign in and read the circular. Return the measurements and the number who succeeded.
+
+    A rejected visitor retries after five seconds, which counts as waiting time.
+    """
     waits: list[float] = []
     refusals: list[Refused] = []
 
@@ -87,7 +91,7 @@ async def _morning(
 
 
 async def _cost(server: SmallServer, wire: httpx.AsyncBaseTransport, name: str) -> Figure:
-    """The time of the process for a public page, without that of PostgreSQL."""
+    """Measure the server's CPU time for a public page, excluding PostgreSQL."""
     browser = Browser(server, wire, str(FIRST_ADDRESS))
     await browser.open(PUBLIC[name])
     before = _cpu(server)
@@ -122,7 +126,7 @@ async def _crowd(server: SmallServer, wire: httpx.AsyncBaseTransport) -> list[Fi
 
 
 async def _arriving(visit: Callable[[int], Awaitable[None]], many: int, per_second: int) -> None:
-    """Begin the visits on time, however long the earlier ones take."""
+    """Start the visits at a constant rate, without waiting for earlier ones to finish."""
     begun, visits = time.perf_counter(), []
     for number in range(many):
         await asyncio.sleep(begun + number / per_second - time.perf_counter())

@@ -1,4 +1,4 @@
-"""The CPU time of the pages for people, without that of the API calls that they need."""
+"""The CPU time of the portal's pages, excluding the API calls that they make."""
 
 import asyncio
 import time
@@ -27,7 +27,7 @@ ALLOWED_MS = 8.0
 
 
 class Replay(httpx.AsyncBaseTransport):
-    """Sends each request once, and then repeats the responses. ``calls``: the requests since it was last cleared."""
+    """A transport that forwards each URL once and then replays the cached response. ``calls`` records all requests."""
 
     def __init__(self, http: httpx.AsyncClient) -> None:
         self._http = http
@@ -47,7 +47,7 @@ class Replay(httpx.AsyncBaseTransport):
 
 
 async def measure(servers: Servers) -> Measured:
-    """Milliseconds of CPU time for each page that a member opens, at an association after the demonstration."""
+    """Measure the CPU time of each page that a member opens, in milliseconds, on the demo data."""
     async with embedded(servers.postgres) as suite, MembersSystems() as systems:
         members = invented_member_list(MEMBERS)
         demo = Demo(
@@ -60,7 +60,7 @@ async def measure(servers: Servers) -> Measured:
         )
         await demo.play()
         visitor, replay = await _visitor(suite)
-        for page in PAGES:  # the suite stops afterwards, so that only the pages need time
+        for page in PAGES:  # fill the cache; the suite then stops, so only the pages use CPU
             (await visitor.get(f"/en/{page}")).raise_for_status()
     ratios = []
     for page in PAGES:

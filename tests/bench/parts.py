@@ -108,14 +108,14 @@ async def until_left(*parts: Coroutine[Any, Any, None]) -> AsyncIterator[None]:
 def consumer(
     database: Database, bus: Bus, handlers: EventHandlers, on_commit: OnCommit
 ) -> Sequence[Coroutine[Any, Any, None]]:
-    """The coroutines of the consumer."""
+    """Return the coroutines that run the consumer."""
     handler = ObservedHandler(database, handlers, on_commit)
     ingestor = ObservedIngestor(database, handler)
     return handler.run(), bus.consume(LISTENER, bindings_of(LISTENER), ingestor)
 
 
 def relay(database: Database, bus: Bus) -> Coroutine[Any, Any, None]:
-    """The coroutine of the relay."""
+    """Return the coroutine that runs the outbox relay."""
     return Relay(database, bus, has_consumer=lambda _type: True).run()
 
 

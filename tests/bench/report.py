@@ -70,7 +70,7 @@ def document(
 
 
 def figure(value: float) -> str:
-    """A number with three significant digits, or without decimals from 100."""
+    """Format a number with three significant digits, or without decimals if it is 100 or more."""
     return f"{value:,.0f}" if value >= 100 else f"{value:.3g}"
 
 

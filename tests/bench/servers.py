@@ -26,7 +26,7 @@ DRAINING_SECONDS = 30.0
 
 
 class DurablePostgres(TestPostgres):
-    """The tests' server, but every commit is written to disk."""
+    """The test PostgreSQL server, configured to flush every commit to disk."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -63,7 +63,7 @@ class Servers:
         return queue.name
 
     async def drained(self, queue_name: str, expected: int) -> list[str]:
-        """Remove the messages from a queue until ``expected`` have come. Returns their ids."""
+        """Consume messages from a queue until ``expected`` have arrived or the time is up. Return their ids."""
         ids: list[str] = []
         complete = asyncio.Event()
 
@@ -90,7 +90,7 @@ def opened(url: str) -> Database:
 def reading_time(
     database: Database, read: Callable[[Reader], Awaitable[object]], times: int
 ) -> Variant:
-    """Measures how long ``read`` takes: the median of that many times, in milliseconds."""
+    """Return a variant that runs ``read`` ``times`` times and reports the median duration in milliseconds."""
 
     async def taken() -> float:
         took = []

@@ -1,4 +1,6 @@
-"""The peers for events: a typical outbox relay and consumer. They use the ORM and process one message at a time."""
+"""The baseline for the event benchmarks: a typical outbox relay and consumer that use the ORM, one message at a
+time.
+"""
 
 import json
 from collections.abc import AsyncIterator
@@ -18,8 +20,6 @@ Sessions = async_sessionmaker[AsyncSession]
 
 
 class Base(DeclarativeBase):
-    """Base class of the peers' tables."""
-
     type_annotation_map: ClassVar = {dict[str, Any]: JSON, datetime: DateTime(timezone=True)}
 
 
@@ -63,7 +63,7 @@ class Member(Base):
 
 @asynccontextmanager
 async def opened(url: str) -> AsyncIterator[Sessions]:
-    """Create the peers' tables in the database at ``url``. Yields its sessions."""
+    """Create the baseline's tables in the database at ``url``, and yield a session factory."""
     engine = create_async_engine(url)
     async with engine.begin() as db:
         await db.run_sync(Base.metadata.create_all)

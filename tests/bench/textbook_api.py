@@ -1,7 +1,8 @@
-"""The peer for everyday requests: an app as FastAPI's and SQLAlchemy's tutorials write it, which shares nothing with the suite.
+"""The baseline for everyday requests: an app in the style of the FastAPI and SQLAlchemy tutorials. It shares no code
+with the suite.
 
-Each resource is one class of the ORM with all fields of the response, so the peer needs fewer joins than the suite. Like the
-suite, it sends an ETag and the headers for caches, and records who changed what.
+Each resource is one ORM class with all fields of the response, so the baseline needs fewer joins than the suite. Like
+the suite, it sends ETag and caching headers and writes an audit log.
 """
 
 import hashlib
@@ -80,7 +81,7 @@ OwnMember = Annotated[str, Depends(_own_member)]
 
 
 class CacheableRoute(APIRoute):
-    """Adds an ETag, and lets caches keep what needs no token for a second."""
+    """A route that adds an ETag and makes responses to anonymous requests cacheable for one second."""
 
     def get_route_handler(self) -> Callable[[Request], Coroutine[Any, Any, Response]]:
         handle = super().get_route_handler()

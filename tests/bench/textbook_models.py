@@ -1,4 +1,4 @@
-"""The tables and responses of the peer for everyday requests, as the tutorials write them."""
+"""The ORM and response models of the baseline app in ``textbook_api``."""
 
 from datetime import date, datetime
 from typing import Any, ClassVar
@@ -14,8 +14,6 @@ URL = "http://127.0.0.1:8000"
 
 
 class Base(AsyncAttrs, DeclarativeBase):
-    """Base class of the peer's tables."""
-
     type_annotation_map: ClassVar = {
         dict[str, Any]: JSON,
         list[str]: ARRAY(Text),
@@ -24,7 +22,7 @@ class Base(AsyncAttrs, DeclarativeBase):
 
 
 class Member(Base):
-    """A member, with the particulars of today."""
+    """A member with its current details."""
 
     __tablename__ = "members"
 
@@ -53,7 +51,6 @@ class Member(Base):
 
     @property
     def url(self) -> str:
-        """The URL of the member."""
         return f"{URL}/v1/members/{self.id}"
 
 
@@ -113,7 +110,6 @@ class InboxItem(Base):
 
     @property
     def url(self) -> str:
-        """The URL of the notice."""
         return f"{URL}/v1/inbox/{self.id}"
 
 
@@ -139,7 +135,6 @@ class Matter(Base):
 
     @property
     def url(self) -> str:
-        """The URL of the case."""
         return f"{URL}/v1/violation-cases/{self.id}"
 
 
@@ -173,8 +168,6 @@ class Deadline(Base):
 
 
 class Circular(Base):
-    """A circular."""
-
     __tablename__ = "circulars"
 
     id: Mapped[str] = mapped_column(primary_key=True)
@@ -201,12 +194,11 @@ class Circular(Base):
 
     @property
     def url(self) -> str:
-        """The URL of the circular."""
         return f"{URL}/v1/circulars/{self.id}"
 
 
 class Act(Base):
-    """Who changed what."""
+    """An audit log entry."""
 
     __tablename__ = "textbook_acts"
 
@@ -227,7 +219,7 @@ class View(BaseModel):
 
 
 def _view_of(entity: type[Base], base: type[BaseModel] = View, **more: Any) -> type[BaseModel]:
-    """The response with all columns of ``entity``, and those of ``more``."""
+    """Create a response model with all columns of ``entity`` and the additional fields in ``more``."""
     kinds = {
         column.key: (column.type.python_type, column.nullable) for column in inspect(entity).columns
     }

@@ -18,7 +18,9 @@ from tests.support.suite import SUITE
 
 CONNECTIONS, SECONDS = 256, size(2, 1)
 UNITS = size(8_000, 4_000)
-"""Units per repetition. They are more than vote in it, so each vote has a new token and is its unit's first vote."""
+"""Units per repetition. There are more than can vote in the time, so each vote uses a new token and is its unit's
+first.
+"""
 
 _WRK_SCRIPT = """
 local tokens, sent, receipts = {}, 0, nil

@@ -122,7 +122,7 @@ async def test_a_direct_message_reaches_only_its_service(harness: Harness) -> No
 
 
 async def test_no_message_is_lost_while_a_service_is_down(harness: Harness) -> None:
-    """Either the bus accepts and keeps the message, or the publisher has to send it again."""
+    """Either the bus accepts and stores the message, or the publisher has to send it again."""
     listener = await harness.listen("first", "a.thing.#")
     listener.is_down = True
     [message] = messages("a.thing.happened.v1", 1)

@@ -1,4 +1,4 @@
-"""Every operation that changes something is clicked in the browser tests, or has a reason why not."""
+"""Every write operation is exercised by the browser tests, or is listed with the reason why not."""
 
 from services.portal.schema import Calls
 from tests.e2e.pages.operations import CLICKED, OTHERWISE

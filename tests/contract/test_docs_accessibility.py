@@ -15,7 +15,7 @@ PAGES += ("/proofs", "/changes")
 
 
 async def test_axe_finds_no_problem_on_the_documentation_pages() -> None:
-    """In the reference, axe leaves out what Swagger UI draws."""
+    """On the API reference page, the content rendered by Swagger UI is excluded."""
     async with listening(create_hub(services())) as server, chromium() as browser:
         page = await browser.new_page()
         found = []

@@ -1,4 +1,4 @@
-"""The list of what is new for programs."""
+"""The API changelog at ``/docs/changes``."""
 
 import copy
 import json

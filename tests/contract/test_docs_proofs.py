@@ -1,4 +1,7 @@
-"""The programs of the analyst are the recipes of `/docs/proofs`, and nothing else. `e2e/test_tour.py` runs them."""
+"""The scripts in ``tests/e2e/analyst`` implement exactly the verification steps of ``/docs/proofs``.
+
+``e2e/test_tour.py`` runs the scripts.
+"""
 
 import re
 

@@ -18,7 +18,9 @@ from tests.architecture.source_code import SOURCE_PACKAGES, module_name, sources
 
 
 def errors_in_source() -> Iterator[type[Refusal]]:
-    """Reads the source files, so that the test does not depend on how a service finds its errors."""
+    """Yield all error classes, found in the source files so that the test does not depend on how services discover
+    them.
+    """
     for file in sources(*SOURCE_PACKAGES):
         for node in tree_of(file).body:
             if isinstance(node, ast.ClassDef) and node.bases:
@@ -28,7 +30,7 @@ def errors_in_source() -> Iterator[type[Refusal]]:
 
 
 def instance_of(error: type[Refusal]) -> Refusal:
-    """Bypasses the constructor, whose arguments differ from class to class."""
+    """Create an instance of ``error`` without calling its constructor, whose arguments differ from class to class."""
     instance = error.__new__(error)
     Refusal.__init__(instance)
     instance.retry_after = 1

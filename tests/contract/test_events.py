@@ -17,7 +17,9 @@ from tests.contract.freeze import EXAMPLES, SCHEMAS, freeze, shape
 
 THIN = frozenset({Classification.CONFIDENTIAL, Classification.RESTRICTED})
 THIN_FIELD = re.compile(r"_id$|_number$|^issuer$|^sub$|^email$")
-"""The names of the string fields that a thin event may have: ids, reference numbers, the subject of a token, and the contact address of a member."""
+"""The string fields allowed in a thin event (one without free text): ids, reference numbers, a token's subject, and a
+member's contact address.
+"""
 SHORT_PLAIN = re.compile(r"[!-~]{1,80}")
 
 each_type = pytest.mark.parametrize("type_", CATALOG)
@@ -50,7 +52,7 @@ def leaves(part: Any, definitions: dict[str, Any], name: str = "") -> Iterator[t
 
 
 def is_thin(name: str, leaf: dict[str, Any]) -> bool:
-    """Whether the field can contain only an id, an enum value, an instant, a day or null."""
+    """Check whether the field can contain only an id, an enum value, a timestamp, a date or null."""
     if "enum" in leaf or "const" in leaf or leaf.get("type") == "null":
         return True
     if leaf.get("format") in ("date", "date-time"):

@@ -1,4 +1,4 @@
-"""The rules that ``/openapi.json`` keeps, so that generated clients compile and still work with the next release."""
+"""Rules for ``/openapi.json`` that ensure that generated clients compile and still work with the next release."""
 
 import re
 from collections import Counter
@@ -17,7 +17,9 @@ from tests.support.documented import openapi_documents
 Documents = dict[str, Schema]
 
 RENAMED = {"DeadlineOut", "OfficerOut", "ReceiptOut", "StepOut", "WordingOut"}
-"""Names that two services use for different things. One more would rename a class of generated clients."""
+"""Schema names that two services use for different models. Another collision would rename a class in generated
+clients.
+"""
 
 RESERVED = {
     *("Class", "Date", "Error", "Exception", "File", "Level", "List", "Locale", "Logger", "Map"),
@@ -98,7 +100,7 @@ def test_limits_fit_32_bits(document: Schema) -> None:
 
 
 def test_no_choice_has_two_forms_of_one_type(document: Schema) -> None:
-    """Java cannot tell two lists apart, and Go would have two fields of one name."""
+    """Java cannot distinguish two list types, and Go would get two fields with the same name."""
     for one in objects_in(document):
         forms = [form for form in one.get("anyOf", one.get("oneOf", ())) if form != NULL]
         kinds = [name_in(form) or form.get("type") for form in forms]

@@ -1,4 +1,4 @@
-"""An industry founds its convention as the manual says: by clicks, with a real mail server."""
+"""Founding a new industry's convention in the browser by following the manual, with a real mail server."""
 
 import asyncio
 import re
@@ -38,7 +38,7 @@ def quoted_in(manual: str) -> list[str]:
 
 
 def list_in(manual: str) -> str:
-    """The first table, as a spreadsheet copies it."""
+    """Return the manual's first table as tab-separated text, as if copied from a spreadsheet."""
     header, _, *rows = re.findall(r"(?m)^\| (.+) \|$", manual)[:5]
     return "\n".join([header, *rows]).replace(" | ", "\t")
 
@@ -61,7 +61,7 @@ class Industry:
         return tab
 
     async def click(self, tab: Page, *buttons: str) -> str:
-        """Returns the words of the page that follows."""
+        """Click the links or buttons with these labels in turn, and return the text of the resulting page."""
         for words in buttons:
             self.clicked.add(words)
             async with tab.expect_navigation():
@@ -75,7 +75,7 @@ class Industry:
         return await self.click(tab, await tab.locator("main button.main").inner_text())
 
     async def letter(self, address: str, subject: str, count: int = 1) -> str:
-        """The text of the last of ``count`` such e-mails."""
+        """Wait for the ``count``-th e-mail to ``address`` with this subject and return its text."""
 
         async def arrived() -> list[str]:
             found = [one for one in self.mails.to(address) if subject in one["Subject"]]
@@ -87,7 +87,7 @@ class Industry:
 
 @pytest.fixture
 async def tea(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Industry]:
-    """An empty suite in which people sign in by e-mail, at ten in the morning."""
+    """An empty suite with e-mail sign-in, whose clock is set to 10:00."""
     monkeypatch.setenv("GONGYUE_OFFICERS", f"{SECRETARY} secretary, {OPERATOR} operator")
     monkeypatch.setenv("NOTIFICATIONS_MAIL_FROM", "office@tea.example")
     await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
@@ -124,7 +124,7 @@ async def enter_text(tea: Industry, lin: Page, text: str) -> None:
 
 
 async def follow_the_letter(tea: Industry, address: str) -> Page:
-    """From the link in the e-mail, through the sign-in, to the founding."""
+    """Open the link in the invitation e-mail, sign in, and return the tab with the founding page."""
     (link,) = set(re.findall(r"http://\S+/founding", await tea.letter(address, "请签署公约")))
     tab = await tea.tab()
     await tab.goto(link)
@@ -172,7 +172,8 @@ async def test_a_founding_survives_a_misprint_and_a_refusal(tea: Industry) -> No
     assert (await lin.inner_text("main")).count("then it is published by itself") == 1
     assert "then it is published by itself" in await tea.click(lin, "Agenda")
     await tea.click(lin, "Publication of the convention", "Publish the convention")
-    await tea.operator.post("/v1/test-clock", {"days": 31})  # she never confirms it
+    # The secretary never confirms the publication.
+    await tea.operator.post("/v1/test-clock", {"days": 31})
     assert (await tea.operator.get("/v1/convention"))["is_in_force"]
     assert (await tea.operator.get("/v1/register"))["members_count"] == 2
     assert set(quoted_in(ENGLISH)) <= tea.clicked

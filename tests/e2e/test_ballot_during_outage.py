@@ -32,7 +32,7 @@ PROPOSAL = {
 
 
 async def members_of(suite: SeparateSuite) -> list[str]:
-    """Import some members. Returns their ids."""
+    """Import members and return their ids."""
     demo = Demo(
         suite.http,
         suite.issuer,
@@ -53,7 +53,7 @@ async def vote(suite: SeparateSuite, unit: str, path: str) -> httpx.Response:
 
 
 async def let_time_pass(suite: SeparateSuite, days: int) -> None:
-    """Advance the clock in all databases. The running services do what falls due."""
+    """Advance the clock in all databases and wake the timers of the running services."""
     for database in suite.databases.values():
         async with database.begin() as tx:
             await tx.run(text(f"UPDATE test_clock SET advance = advance + interval '{days} days'"))
@@ -65,7 +65,9 @@ async def let_time_pass(suite: SeparateSuite, days: int) -> None:
 async def test_a_ballot_is_decided_while_membership_or_the_broker_is_down(
     down: str, postgres: TestPostgres, breakable_rabbit: RabbitNode
 ) -> None:
-    """The amendments service is killed too: between two votes, and if membership is down also after the close."""
+    """The amendments service is also killed between two votes and, if membership is down, again after the ballot
+    closes.
+    """
     async with separate(postgres, breakable_rabbit) as suite:
         units = await members_of(suite)
         secretary = Caller(

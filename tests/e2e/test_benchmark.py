@@ -1,4 +1,4 @@
-"""The benchmark works. Its figures are not tested, because machines differ."""
+"""Smoke test of the benchmark. Its timings are not checked, because they depend on the machine."""
 
 import subprocess
 import sys

@@ -1,4 +1,4 @@
-"""An association whose people sign in by e-mail gets an identity provider. Everybody keeps what they may do."""
+"""Switching from e-mail sign-in to an external identity provider preserves users' mandates."""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -34,7 +34,7 @@ LI = "li.min@unit.example"
 
 
 async def signed_in_by_mail(url: str, mails: Mailbox) -> str:
-    """The access token of ``LI``, who types the code from the e-mail."""
+    """Sign in as ``LI`` with the e-mailed code and return the access token."""
     async with httpx.AsyncClient(base_url=url, follow_redirects=True, trust_env=False) as visitor:
         form = (await visitor.get("/sign-in?to=/livez")).url
         await visitor.post(form, data={"address": LI})
@@ -44,7 +44,7 @@ async def signed_in_by_mail(url: str, mails: Mailbox) -> str:
 
 
 async def joins(http: httpx.AsyncClient, issuer: DevelopmentIssuer, token: str) -> None:
-    """Make the unit of the person with ``token`` a member."""
+    """Admit a new member whose legal representative is the holder of ``token``."""
     person = Caller(http, token)
     registrar = Caller(http, issuer.token(sub="registrar", roles=[Role.REGISTRAR]))
     body = {"identifier": "91110108QTY458N227", **completed(LI)}
@@ -56,7 +56,7 @@ async def joins(http: httpx.AsyncClient, issuer: DevelopmentIssuer, token: str) 
 
 @asynccontextmanager
 async def moved(postgres: TestPostgres, provider: str) -> AsyncIterator[str]:
-    """The register and the pages with other settings: people sign in at ``provider``. Yields the address of the pages."""
+    """Run membership and the portal with sign-in at ``provider``, and yield the portal's URL."""
     pages = Starlette()
     suite = SuiteSettings(
         issuer=provider,

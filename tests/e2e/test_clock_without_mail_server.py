@@ -1,4 +1,4 @@
-"""The test clock does not stop for the retries of e-mail that cannot be sent."""
+"""Advancing the test clock does not stop at every retry of an undeliverable e-mail."""
 
 import pytest
 

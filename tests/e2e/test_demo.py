@@ -1,6 +1,6 @@
-"""The main job end to end: runs the demonstration, then checks that no data were lost.
+"""End-to-end test that runs the demo and then checks that no data was lost.
 
-``make test`` runs it in one process, ``make soak`` also in separate processes with RabbitMQ.
+``make test`` runs it in one process. ``make soak`` also runs it in separate processes with RabbitMQ.
 """
 
 import asyncio
@@ -36,7 +36,10 @@ async def suite(request: pytest.FixtureRequest, postgres: TestPostgres) -> Async
 
 
 def rows_on(postgres: TestPostgres) -> Rows:
-    """A function that runs a query in a service's database. Call it in another thread, as it has its own event loop."""
+    """Return a function that runs a query in a service's database.
+
+    Call that function in another thread, because it runs its own event loop.
+    """
 
     async def ask(database: str, query: str) -> set[str]:
         connection = await asyncpg.connect(

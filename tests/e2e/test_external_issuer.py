@@ -1,4 +1,4 @@
-"""People sign in at an issuer that knows nothing about Gongyue: on a web page on another origin, and on Gongyue's own pages."""
+"""Sign-in with a generic OIDC provider, from a page on another origin and from Gongyue's own portal."""
 
 import asyncio
 import json
@@ -32,7 +32,7 @@ HERE = Path(__file__).parent / "frontend"
 
 
 def documents_of(world: World) -> Callable[[], list[Any]]:
-    """Reads the description of the only service that the pages use here."""
+    """Return a function that returns the OpenAPI document of amendments, the only service that the portal uses here."""
     return lambda: [world.apps["amendments"].openapi()]
 
 
@@ -57,18 +57,18 @@ async def oidc_provider(port: int, redirect: str, key_file: Path) -> AsyncIterat
 
 
 async def signed_in_at(browser: Browser, url: str, name: str = "li.min") -> Page:
-    """Open a page that sends its visitor to the issuer, and sign in there as ``name``."""
+    """Open ``url``, which redirects to the issuer, sign in as ``name``, and return the tab."""
     tab = await browser.new_page()
     await tab.goto(url)
     await tab.fill("[name=login]", name)
     await tab.fill("[name=password]", "any")
     await tab.click("[type=submit]")
-    await tab.click("[type=submit]")  # consent
+    await tab.click("[type=submit]")  # The consent screen.
     return tab
 
 
 async def signs_in_to_the_pages(browser: Browser, url: str, issuer: DevelopmentIssuer) -> None:
-    """Sign in at the pages of Gongyue, which later renew the token."""
+    """Sign in to Gongyue's portal and check that it renews an old token."""
     tab = await signed_in_at(browser, f"{url}/sign-in?to=/en/mandates")
     acts = tab.get_by_text("You act for this unit now.")
     await acts.wait_for(timeout=20_000)
@@ -79,7 +79,9 @@ async def signs_in_to_the_pages(browser: Browser, url: str, issuer: DevelopmentI
 async def test_a_page_on_another_origin_signs_in_and_votes(
     postgres: TestPostgres, tmp_path: Path
 ) -> None:
-    """The tokens have no role and no id of Gongyue. The tests sign their own with a second key of the same issuer."""
+    """The issuer's tokens carry no Gongyue roles or ids. The test signs its own tokens with a second key of the same
+    issuer.
+    """
     issuer_url = f"http://127.0.0.1:{free_port()}"
     key_file = tmp_path / "issuer.json"
     own = DevelopmentIssuer(key_file, issuer=issuer_url, environment="development")

@@ -1,4 +1,4 @@
-"""An association that began with ``gongyue up`` goes on in a deployment, with another issuer and the old keys."""
+"""Moving from a ``gongyue up`` trial to a full deployment, with a different issuer and the existing keys."""
 
 import asyncio
 import base64
@@ -35,7 +35,7 @@ def data(tmp_path: Path) -> Iterator[Path]:
     """The data folder of ``gongyue up``."""
     yield tmp_path / "kept"
     server = tmp_path / "kept" / "postgres"
-    if server.is_symlink():  # the files are in another folder if the test runs as root
+    if server.is_symlink():  # When the test runs as root, the files are in another folder.
         subprocess.run(["rm", "-rf", server.resolve()], check=True)
 
 
@@ -57,7 +57,7 @@ async def trial(data: Path) -> AsyncIterator[Scenario]:
 
 
 async def gongyue(*arguments: str, settings: Mapping[str, str] | None = None) -> str:
-    """Run the command in a process of its own. Returns what it prints."""
+    """Run a ``gongyue`` command in a subprocess and return its output."""
     process = await asyncio.create_subprocess_exec(
         *(sys.executable, "-m", "deploy.cli", *arguments), env=settings, stdout=subprocess.PIPE
     )
@@ -67,7 +67,7 @@ async def gongyue(*arguments: str, settings: Mapping[str, str] | None = None) ->
 
 
 async def settings_in(printed: str) -> dict[str, str]:
-    """The settings that the command printed, as a shell reads them."""
+    """Return the settings in a command's output, as parsed by a shell."""
     lines = re.findall(r"^  (\w+=.*)$", printed, re.MULTILINE)
     process = await asyncio.create_subprocess_exec(
         *("sh", "-c", "\n".join(["set -a", *lines, "env"])), stdout=subprocess.PIPE
@@ -78,7 +78,7 @@ async def settings_in(printed: str) -> dict[str, str]:
 
 
 async def endpoint(unit: Caller, receiver: Receiver) -> dict[str, Any]:
-    """A verified webhook endpoint of ``unit``, with its secret."""
+    """Create a webhook endpoint for ``unit``, wait until it is verified, and return it with its secret."""
     body = {"target_url": receiver.url("unit")}
     made: dict[str, Any] = await unit.post("/v1/webhook-endpoints", body, expect=201)
 
@@ -91,7 +91,7 @@ async def endpoint(unit: Caller, receiver: Receiver) -> dict[str, Any]:
 
 
 async def check_webhook(deployed: Scenario, receiver: Receiver, secret: str) -> None:
-    """Issue a circular, and wait for the webhook with the signature of the old secret."""
+    """Issue a circular and check that its webhook arrives signed with the old secret."""
     key = base64.b64decode(secret.removeprefix("whsec_"))
     seen = len(receiver.received)
     secretary = deployed.holder(Role.SECRETARY)

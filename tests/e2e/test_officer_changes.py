@@ -1,4 +1,7 @@
-"""Officers who sign in by e-mail come, change and go: by two officers, by one who is alone, and by the setting."""
+"""Appointing, changing and dismissing officers who sign in by e-mail.
+
+Covers two-person approval, an office with a single officer, and the ``GONGYUE_OFFICERS`` setting.
+"""
 
 import asyncio
 import re
@@ -37,7 +40,7 @@ LATEST = {"If-Match": "*"}
 
 @dataclass
 class Office:
-    """An installation with its mail server, and the phones of its officers."""
+    """An installation with its mail server and its officers' authenticator apps."""
 
     postgres: TestPostgres
     patch: pytest.MonkeyPatch
@@ -50,7 +53,9 @@ class Office:
 
     @asynccontextmanager
     async def running(self, officers: str, *, is_demo: bool = False) -> AsyncIterator[None]:
-        """Start it with this setting. ``is_demo``: imported members get representatives."""
+        """Run the suite with ``officers`` as ``GONGYUE_OFFICERS``. With ``is_demo``, imported members get
+        representatives.
+        """
         self.patch.setenv("GONGYUE_OFFICERS", officers)
         self.patch.setenv("GONGYUE_ALLOWED_ORIGINS", PORTAL)
         made = await asyncio.to_thread(
@@ -69,7 +74,10 @@ class Office:
         return Caller(self.suite.http, self.suite.issuer.token(sub=sub, roles=roles))
 
     async def sign_in(self, address: str, transport: Any = None) -> Visitor | str:
-        """Who has the token, or else the page that refuses. An officer sets up an app, or types its next number."""
+        """Sign in by e-mail and return the signed-in ``Visitor``, or the error page's HTML if sign-in is rejected.
+
+        An officer also sets up an authenticator app, or enters its next TOTP code.
+        """
         url = self.embedded.url
         asked = f"/issuer/authorize?redirect_uri={url}/signed-in&code_challenge={CHALLENGE}&code_challenge_method=S256"
         async with httpx.AsyncClient(base_url=url, transport=transport, trust_env=False) as http:
@@ -91,7 +99,9 @@ class Office:
             return Visitor(tokens["access_token"])
 
     async def renewed_roles(self, address: str) -> object:
-        """The roles that a page of another origin gets when it renews the last sign-in. None if it is refused."""
+        """Refresh the token of a third-party portal's latest sign-in and return its roles, or None if the refresh is
+        rejected.
+        """
         answer = await self.suite.http.post(
             "/issuer/token", data=for_renewal(self.portals[address])
         )
@@ -104,7 +114,7 @@ class Office:
         return visitor
 
     async def hears(self, address: str, *words: str) -> None:
-        """Wait for an e-mail with these words."""
+        """Wait for an e-mail to ``address`` that contains all ``words``."""
 
         async def has_arrived() -> bool:
             bodies = (one.get_body(("plain",)) for one in self.mails.to(address))
@@ -113,7 +123,7 @@ class Office:
         await eventually(has_arrived)
 
     async def answers(self, caller: Caller, status: int, *paths: str) -> None:
-        """Wait until all these lists answer with ``status``."""
+        """Wait until a GET request to each of ``paths`` returns ``status``."""
 
         async def is_so() -> bool:
             return {(await caller.ask("GET", f"/v1/{p}")).status_code for p in paths} == {status}
@@ -148,7 +158,9 @@ async def office(
 
 
 async def appoint_by_two(office: Office) -> None:
-    """The first officer enters it on the page, and nothing counts until the second agrees."""
+    """Appoint an officer on the page, and check that the appointment takes effect only once a second officer
+    approves.
+    """
     li = Reader(office.suite, LI, Role.SECRETARY)
     own = page_of(await office.entry_of(LI))
     await li.done(own, f"PATCH {own[1:]}", name="Li Min", etag="*")
@@ -168,7 +180,11 @@ async def appoint_by_two(office: Office) -> None:
 
 
 async def give_a_new_address(office: Office) -> Caller:
-    """Nobody agrees about themselves. The person stays who they are, and the old mailbox signs nobody in."""
+    """Change an officer's e-mail address and return a client with the officer's new token.
+
+    Officers cannot approve a change to their own account. The token's subject stays the same, and the old address
+    cannot sign in.
+    """
     entry, he = path_of(await office.entry_of(HE)), office.as_(HE, Role.SECRETARY)
     li = office.as_(LI, Role.SECRETARY)
     await li.ask("PATCH", entry, {"account": WANG}, headers=LATEST, expect=409)
@@ -186,7 +202,10 @@ async def give_a_new_address(office: Office) -> Caller:
 
 
 async def sign_in_without_membership(office: Office) -> None:
-    """Also after a restart of the provider. Who is only in the setting has never signed in before."""
+    """Check that a restarted provider signs officers in with their roles while membership is unavailable.
+
+    An officer who is listed only in the setting is signing in for the first time.
+    """
     settings = office.embedded.services[0].suite
     provider = create_provider(
         office.keys / "issuer.json", settings, mail(office.mails.url), NO_API
@@ -226,7 +245,7 @@ async def test_two_officers_decide_until_the_entry_in_the_setting_changes(office
         await office.hears(LI, "An officer has left: zhou@", "changed in the settings")
         assert (await office.entry_of(WANG))["status"] == "left"
         await office.answers(office.as_("zhou@office.example", Role.REGISTRAR), 401, "inbox")
-        # This service is new, and has asked for what it missed.
+        # The amendments database was recreated, and the service has requested a replay of the events that it missed.
         await office.answers(office.as_(HE, Role.SECRETARY), 401, "amendments-agenda")
         assert await officers_of(office.embedded.services[0]) == [
             f"Li Min <{LI}>: registrar, secretary",

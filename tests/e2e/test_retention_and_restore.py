@@ -1,4 +1,7 @@
-"""Terms for keeping delete by themselves, and a restored older backup does not bring back what a term or a request has deleted."""
+"""Retention periods delete data automatically, and restoring an older backup does not bring deleted data back.
+
+This applies both to expired data and to data that was deleted on request.
+"""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -39,7 +42,7 @@ ANY = {"If-Match": "*"}
 
 @asynccontextmanager
 async def running(postgres: TestPostgres, keys: Path) -> AsyncIterator[tuple[Suite, EmbeddedSuite]]:
-    """The suite on the databases as they are."""
+    """Run the suite on the existing databases."""
     made = await asyncio.to_thread(prepare, postgres.server, port=0, keys=keys)
     async with serving(replace(made, document_of=document_of)), made.client() as http:
 
@@ -51,7 +54,7 @@ async def running(postgres: TestPostgres, keys: Path) -> AsyncIterator[tuple[Sui
 
 
 async def found_in(postgres: TestPostgres) -> set[str]:
-    """Those of the personal values that stand anywhere in the databases."""
+    """Return the values in ``PERSONAL`` that occur anywhere in the databases."""
     return {value for value in PERSONAL if await traces(urls_of(postgres), value)}
 
 
@@ -60,7 +63,10 @@ def urls_of(postgres: TestPostgres) -> dict[str, str]:
 
 
 async def enter_lin(scenario: Scenario, postgres: TestPostgres, mails: Mailbox) -> tuple[str, str]:
-    """Lin applies for one unit, and is the contact and a representative of another. Returns the paths of application and mandate."""
+    """Make Lin the applicant for one unit, and the contact and a representative of another.
+
+    Return the paths of the application and the mandate.
+    """
     unit, member, lin = scenario.unit(0), f"/v1/members/{scenario.units[0]}", scenario.as_(ACCOUNT)
     body = {**completed("another"), "identifier": IDENTIFIERS[0]}
     body["particulars"]["contact_email"] = APPLIED_WITH
@@ -114,7 +120,10 @@ async def set_term(
 
 
 async def leave_and_ask(scenario: Scenario, mandate: str) -> set[tuple[str, str | None]]:
-    """Zhou leaves and asks for a deletion. Returns the places in the answer, and why they are kept."""
+    """End Zhou's mandate and process Zhou's deletion request.
+
+    Return each data location in the response with its reason for retention, or None if it was deleted.
+    """
     await scenario.unit(0).post(f"{mandate}/removal")
     request = path_of(await scenario.as_(ASKS).post("/v1/deletion-requests", {}, 201))
     waits = await scenario.holder(Role.REGISTRAR).post(f"{request}/deletion", expect=202)

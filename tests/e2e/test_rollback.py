@@ -1,4 +1,6 @@
-"""The way back to a released commit, and forward again, as docs/operating.md describes it: no news is lost or told twice."""
+"""Rolling back to a released commit and upgrading again, as in docs/operating.md, loses and duplicates no
+notification.
+"""
 
 import asyncio
 from collections.abc import AsyncIterator, Sequence
@@ -34,7 +36,9 @@ IN_DOUBT = f"SELECT event_id FROM incoming_events WHERE type = '{ApplicationWait
 
 
 class Association:
-    """The databases of membership and notifications, and the companies that apply."""
+    """Test driver for the membership and notifications services, which submits applications and inspects their
+    databases.
+    """
 
     def __init__(self, membership: Service, notifications: Service, broker: str) -> None:
         self.membership, self.notifications = membership, notifications
@@ -42,21 +46,21 @@ class Association:
         self.applied = 0
 
     async def rows(self, service: Service, query: str) -> list[str]:
-        """The values that a query returns."""
+        """Run a query in the service's database and return the first column."""
         url = service.settings.database_url.get_secret_value()
         async with connected(url) as db:
             return [row[0] for row in await db.fetch(query)]
 
     @asynccontextmanager
     async def running(self, service: Service) -> AsyncIterator[RunningApp]:
-        """Run this code's ``service`` until the block ends."""
+        """Run the current code of ``service`` for the duration of the block."""
         bus = RabbitBus(self._broker)
         async with running(service, bus) as app:
             yield app
         await bus.close()
 
     async def apply(self, http: httpx.AsyncClient) -> None:
-        """Let a company apply, and wait until all services have heard of it."""
+        """Submit a new application and wait until both services have processed all events."""
         self.applied += 1
         unit = Unit(self.applied, f"第{self.applied}公司")
         caller = Caller(http, token(unit.liaison))
@@ -64,7 +68,7 @@ class Association:
         await eventually(self._is_settled)
 
     async def missed(self) -> int:
-        """How many announced events have no notice. Fails if one has two."""
+        """Return the number of published events without a notice. Fail if an event has two notices."""
         announced = await self.rows(self.membership, ANNOUNCED)
         told = await self.rows(self.notifications, TOLD)
         assert len(told) == len(set(told))
@@ -81,7 +85,7 @@ class Association:
 
 
 def prepare(postgres: TestPostgres, services: Sequence[Service]) -> None:
-    """Make new databases for ``services``."""
+    """Recreate and migrate the databases of ``services``."""
     postgres.server.drop_databases([service.name for service in services])
     for service in services:
         postgres.server.create_database(service.name, owner=service.name)
@@ -92,7 +96,7 @@ def prepare(postgres: TestPostgres, services: Sequence[Service]) -> None:
 async def test_registrars_hear_once_of_each_application(
     revision: str, postgres: TestPostgres, rabbit: RabbitNode, tmp_path: Path
 ) -> None:
-    """The services go back one after the other, without the migrations of the released commit."""
+    """The services are rolled back one at a time, without running the released commit's migrations."""
     code = await asyncio.to_thread(release_of, revision, tmp_path / "earlier")
     async with served_keys(issuer) as keys, AsyncExitStack() as earlier:
         membership, _, _, notifications = declared_on(postgres, rabbit, keys)
@@ -103,7 +107,8 @@ async def test_registrars_hear_once_of_each_application(
 
         async def go_back(service: Service) -> str:
             process = ServiceProcess(service, keys, rabbit.url)
-            process.folder, process.probe = code, "/livez"  # the first release is never ready here
+            # The first release never reports ready in this setup.
+            process.folder, process.probe = code, "/livez"
             await earlier.enter_async_context(process)
             return f"http://127.0.0.1:{process.port}"
 

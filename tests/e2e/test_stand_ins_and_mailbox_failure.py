@@ -1,4 +1,6 @@
-"""An officer is ill, and the association's mailbox refuses. The office goes on with the pages."""
+"""Handling two disruptions in the portal: an officer is absent, and the mail server rejects the association's
+e-mail.
+"""
 
 import asyncio
 import html
@@ -60,7 +62,7 @@ async def page_about(office: Office, address: str) -> str:
 
 
 async def takes_over(reader: Reader, page: str, matter: dict[str, Any], **fields: str) -> None:
-    """Follow the button on the colleague's page, and send the form with the reason that it suggests."""
+    """Take over a matter from the colleague's page, after checking that the form suggests a reason."""
     (link,) = re.findall(f'href="/en([^"]+)"{BUTTON}', await reader.html(page))
     assert "The colleague is away." in await reader.html(html.unescape(link))
     act = f"POST {page_of(matter)[1:]}/assignment"
@@ -70,7 +72,7 @@ async def takes_over(reader: Reader, page: str, matter: dict[str, Any], **fields
 async def all_are_told(
     office: Office, scenario: Scenario, matter: dict[str, Any], unit: int, former: str
 ) -> None:
-    """The unit reads who took over from whom and why, and the former officer gets an e-mail."""
+    """Assert that the unit sees who took over from whom and why, and that the former officer gets an e-mail."""
     party = Reader.of_unit(office.suite, scenario.units[unit])
     entry = (await scenario.docket(party.api, matter))[-1]
     text = entry["details"]
@@ -82,7 +84,7 @@ async def all_are_told(
         return any(notice["issued_at"] >= entry["entered_at"] for notice in notices)
 
     await eventually(has_notice)
-    await scenario.days(10)  # beyond any days off
+    await scenario.days(10)  # Long enough to pass any public holidays.
     await office.hears(former, "has taken over one of your matters", matter["id"])
 
 
@@ -142,7 +144,8 @@ async def test_mediators_see_the_parties_only_while_a_stand_in_is_sought(
     await colleague.api.post(f"/v1/{search}", expect=403)
 
     await secretary.done(page, f"POST {search}")
-    await ill.act(dispute, "assignment", NO_CONFLICT)  # she needs none
+    # The mediator confirms the assignment, which ends the search for a stand-in.
+    await ill.act(dispute, "assignment", NO_CONFLICT)
     await scenario.do(colleague.api, dispute, "assignment", expect=404, **NO_CONFLICT)
     for _ in range(2):
         await secretary.done(page, f"POST {search}")
@@ -155,13 +158,13 @@ async def test_mediators_see_the_parties_only_while_a_stand_in_is_sought(
 
     await scenario.do(scenario.unit(1), dispute, "challenge")
     await scenario.do(colleague.api, dispute, "assignment", expect=403, **NO_CONFLICT)
-    await ill.act(dispute, "assignment", NO_CONFLICT)  # she is back
+    await ill.act(dispute, "assignment", NO_CONFLICT)  # The original mediator returns.
     await secretary.done(page, f"POST {search}")
     await scenario.do(scenario.unit(2), dispute, "challenge")
 
 
 class AdmissionControl:
-    """The page to sign in. ``http``: a client for the provider."""
+    """The sign-in page, accessed through the provider client ``http``."""
 
     def __init__(self, office: Office, http: httpx.AsyncClient) -> None:
         self._http, url = http, office.embedded.url
@@ -176,7 +179,7 @@ class AdmissionControl:
 
 
 class _ToSuite(httpx.AsyncHTTPTransport):
-    """What the gateway is to a provider in its own container."""
+    """Transport that forwards to the suite, as the gateway does for a provider in a separate container."""
 
     port: int | None = None
 
@@ -188,7 +191,7 @@ class _ToSuite(httpx.AsyncHTTPTransport):
 async def test_everybody_learns_that_the_mailbox_refuses_and_officers_what_to_do(
     office: Office,
 ) -> None:
-    """One provider is in the process of the suite. The other shares no memory with it, like a container."""
+    """Tests a provider in the suite's process and one that shares no memory with it, as in a separate container."""
     gateway, refusals = _ToSuite(), office.mails.refusals
     gateway.port = httpx.URL(office.embedded.url).port
     settings = office.embedded.services[0].suite

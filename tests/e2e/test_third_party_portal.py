@@ -1,4 +1,7 @@
-"""A developer's portal on another site, with unchanged libraries and the lines of ``/docs``, in a trial and with sign-in by e-mail."""
+"""A third-party portal on another site, built from unmodified OIDC libraries and the sample code in ``/docs``.
+
+It is tested against a trial installation and against e-mail sign-in.
+"""
 
 import asyncio
 import json
@@ -40,7 +43,7 @@ WAIT_MS = 20_000
 
 
 class Portal:
-    """The developer's site. ``suite``: the one that it calls."""
+    """The third-party portal's web server. ``suite`` is the Gongyue installation that the portal calls."""
 
     origin: str
     suite: Suite
@@ -61,7 +64,11 @@ class Portal:
 
 @asynccontextmanager
 async def allowed_portal(patch: pytest.MonkeyPatch) -> AsyncIterator[Portal]:
-    """For a browser, ``localhost`` is another site than 127.0.0.1, so its requests carry no cookies of the suite."""
+    """Serve the portal on ``localhost`` and add it to the allowed origins.
+
+    Browsers treat ``localhost`` and 127.0.0.1 as different sites, so the portal's requests carry none of the suite's
+    cookies.
+    """
     await asyncio.to_thread(node_with, *PACKAGES)
     portal = Portal()
     async with listening(Starlette(routes=[Route("/{path:path}", portal.serve)])) as site:
@@ -75,13 +82,13 @@ async def shows(tab: Page, text: str) -> None:
 
 
 async def kept(tab: Page) -> Any:
-    """The tokens that the library has."""
+    """Return the tokens that the OIDC library has stored in the browser."""
     (user,) = await tab.evaluate("Object.values(sessionStorage)")
     return json.loads(user)
 
 
 async def begin(tab: Page, portal: Portal) -> None:
-    """Open the portal and ask for something that needs a token."""
+    """Open the portal and click a button that requires a token."""
     await tab.clock.install()
     await tab.goto(portal.origin)
     await shows(tab, "signed out")
@@ -97,7 +104,7 @@ async def renews_by_itself(tab: Page) -> None:
 
 
 async def signs_out(tab: Page, portal: Portal) -> None:
-    """The visitor returns to the portal, and a copy of the refresh token is worth nothing."""
+    """Sign out, and check that the user returns to the portal and that a copy of the refresh token is rejected."""
     copy = for_renewal(await kept(tab))
     await tab.click("#leave")
     await shows(tab, "signed out")
@@ -106,7 +113,9 @@ async def signs_out(tab: Page, portal: Portal) -> None:
 
 
 async def strict_library_signs_in(portal: Portal, unit: str) -> None:
-    """As a person, and as a system with a credential of the trial, which then reads the inbox of its unit."""
+    """Sign in with ``openid-client`` as a person and as a machine client, and check that the client can read its unit's
+    inbox.
+    """
     node = await asyncio.to_thread(node_with, *PACKAGES)
     script = FOLDER / "strict.mjs"
     script.write_text((HERE / "strict.mjs").read_text())
@@ -170,7 +179,7 @@ async def test_by_mail_a_person_signs_in_renews_and_is_asked_again_after_signing
         await they.become("public")
         browser, address = they.page.context.browser, "zhao@unit.example"
         assert browser
-        tab = they.page = await browser.new_page()  # with scripts
+        tab = they.page = await browser.new_page()  # A new page with JavaScript enabled.
         await begin(tab, portal)
         await tab.fill('[name="address"]', address)
         await tab.click("button")

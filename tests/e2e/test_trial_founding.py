@@ -1,4 +1,4 @@
-"""A founding is rehearsed on the pages of an empty suite that has no e-mail."""
+"""Rehearsing the founding of a convention in the portal of an empty trial installation without e-mail."""
 
 import html
 import re

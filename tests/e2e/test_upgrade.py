@@ -1,4 +1,4 @@
-"""An upgrade, and the way back, while people work: ``python -m pytest -m soak -s tests/e2e/test_upgrade.py``."""
+"""Upgrade and rollback under load. Run with ``python -m pytest -m soak -s tests/e2e/test_upgrade.py``."""
 
 import asyncio
 import os
@@ -45,7 +45,9 @@ PROCESSES = 2
 
 @dataclass
 class People:
-    """Send requests to the processes in turn, and repeat one that fails once, with the next process."""
+    """Load generator that sends requests to the processes in turn and retries a failed request once, on the next
+    process.
+    """
 
     ports: Mapping[str, Sequence[int]]
     token: Callable[[str], str]
@@ -57,7 +59,7 @@ class People:
 
     @asynccontextmanager
     async def working(self) -> AsyncIterator[None]:
-        """Work during the block, and print how it went."""
+        """Send requests for the duration of the block, then print statistics."""
         working = asyncio.create_task(self._work())
         try:
             yield
@@ -70,7 +72,7 @@ class People:
         )
 
     async def _work(self) -> None:
-        """Send requests until cancelled, then wait for their answers."""
+        """Send requests until cancelled, then wait for the outstanding responses."""
         numbers = count(1)
         requests = cycle(
             (self._apply, self._report, *map(self._read, ("members", "rulebook", "feed.atom")))
@@ -156,7 +158,9 @@ def migrate(folder: Path, services: Sequence[Service], administrator: str) -> No
 async def running(
     services: Sequence[Service], folder: Path, jwks_url: str, broker: str
 ) -> AsyncIterator[dict[str, list[ServiceProcess]]]:
-    """Processes of the release in ``folder``, until the block ends."""
+    """Run the services of the release in ``folder`` for the duration of the block, and yield their processes by
+    service.
+    """
     processes: dict[str, list[ServiceProcess]] = {}
     async with AsyncExitStack() as stack:
         for service in services:
@@ -176,7 +180,7 @@ async def test_processes_of_the_first_release_and_of_this_one_work_side_by_side(
     async with served_keys(issuer) as jwks_url:
         services = declared_on(postgres, rabbit, jwks_url)
         before = await asyncio.to_thread(release_of, RELEASED[0], tmp_path / "before")
-        # Earlier tests leave these databases at today's revisions, which the first release does not know.
+        # Earlier tests leave these databases at the current migrations, which the first release does not know.
         await asyncio.to_thread(postgres.server.drop_databases, [s.name for s in services])
         await asyncio.to_thread(migrate, before, services, administrator)
         await fresh_topology(rabbit.url, [service.name for service in services])

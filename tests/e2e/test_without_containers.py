@@ -1,4 +1,4 @@
-"""Runs the commands of ``docs/without-containers.md``, as printed, on a machine of its own."""
+"""Run the commands of ``docs/without-containers.md`` verbatim on an isolated machine."""
 
 import asyncio
 import os
@@ -40,17 +40,17 @@ async def main():
 
 asyncio.run(main())
 """
-"""A name server that reads `/etc/hosts`, as that of systemd-resolved does."""
+"""Script for a DNS server that answers from `/etc/hosts`, as systemd-resolved does."""
 
 
 def in_background(command: re.Match[str]) -> str:
-    """The command of a server, and the wait until it answers."""
+    """Return shell code that starts a server in the background and waits until it responds."""
     host = command[2] or "gateway"
     return f"{command[1]} &{READY.format(host=host, path=HEALTH.get(host, '/readyz'))}"
 
 
 def script() -> str:
-    """The commands of the page, in one shell. The last one opens a page."""
+    """Return the manual's commands as one shell script, which ends by fetching a portal page."""
     text = (ROOT / "docs" / "without-containers.md").read_text(encoding="utf-8")
     hosts, prepare, run = BLOCK.findall(text)
     servers, count = SERVER.subn(in_background, run)
@@ -62,7 +62,7 @@ def script() -> str:
 
 @pytest.fixture
 def settings(postgres: TestPostgres) -> Iterator[dict[str, str]]:
-    """The settings for a PostgreSQL without databases."""
+    """Environment variables for a PostgreSQL server on which the services' databases do not exist yet."""
     name, nginx = f"operated_{os.getpid()}", Path(find_tool("nginx").path)
     yield {
         "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}:{nginx.parent}",  # noqa: TID251

@@ -1,4 +1,4 @@
-"""Large inputs cause little work. `make bench only=large_bodies` measures the times."""
+"""Limits on the work and memory that large inputs cause. `make bench only=large_bodies` measures the run times."""
 
 from dataclasses import replace
 

@@ -1,4 +1,6 @@
-"""Runs the commands of ``docs/cluster.md`` as printed, each on its server, and takes the first server of each kind away."""
+"""Runs the commands of ``docs/cluster.md`` verbatim, then kills the first PostgreSQL and RabbitMQ servers to test
+failover.
+"""
 
 import re
 import shutil
@@ -23,11 +25,11 @@ ADMIT, COPY, WAIT, URLS, TAKE_OVER, JOIN, GROW, HAPROXY = BLOCK.findall(
 PASSWORD = "REPLICA_PASSWORD='one that is long'\n"
 QUEUES = 8
 SECONDS = 20
-"""How long clients write. A server is lost meanwhile."""
+"""How long the clients write. A server is killed during this time."""
 
 
 class Servers:
-    """The servers of the page, each a container."""
+    """The servers described in ``docs/cluster.md``, one container each."""
 
     def __init__(self, machine: Machine, folder: Path) -> None:
         self._machine, self._folder = machine, folder
@@ -52,12 +54,12 @@ class Servers:
         return int(confirmed)
 
     def stored(self, server: str) -> int:
-        """How many rows a PostgreSQL has."""
+        """Return the number of test rows on a PostgreSQL server."""
         count = "psql --username=postgres -At --command='SELECT count(*) FROM idempotency_keys' membership"
         return int(self.on(server, count))
 
     def queues(self, server: str) -> dict[str, list[str]]:
-        """How many messages each queue has, and on how many nodes it is."""
+        """Return the message count and the member nodes of each queue, by queue name."""
         listed = self.on(server, "rabbitmqctl --quiet list_queues name messages members")
         return {line.split()[0]: line.split()[1:] for line in listed.splitlines()[1:]}
 
@@ -127,7 +129,7 @@ async def test_queues_outlive_the_node_that_had_them(servers: Servers) -> None:
     assert len(servers.queues("mq2")) == QUEUES
 
     async def all_are_there() -> bool:
-        """RabbitMQ counts again every few seconds."""
+        """RabbitMQ updates its message counts only every few seconds."""
         return int(servers.queues("mq2")["notifications.events.v1"][0]) >= confirmed
 
     await eventually(all_are_there, within=20)

@@ -1,6 +1,6 @@
-"""Writes rows or messages for some seconds, each until it is confirmed: ``write.py rows 20``. Prints how many, and the longest wait.
+"""Writes rows or messages for some seconds, retrying each until it is confirmed: ``write.py rows 20``.
 
-``test_cluster.py`` runs it in a container.
+Prints the number of writes and the longest wait. ``test_cluster.py`` runs this script in a container.
 """
 
 import asyncio
@@ -28,7 +28,7 @@ Write = Callable[[str], Awaitable[None]]
 
 
 async def write_all(write: Write, seconds: float) -> None:
-    """Call ``write`` with new keys, and with the same one again while it fails."""
+    """Call ``write`` with new keys for ``seconds``, retrying each failed call with the same key."""
     ends, longest, number = time.monotonic() + seconds, 0.0, 0
     while time.monotonic() < ends:
         began = time.monotonic()
@@ -36,7 +36,7 @@ async def write_all(write: Write, seconds: float) -> None:
             try:
                 await write(f"{number}-{began}")
                 break
-            except Exception as error:  # the servers are taken away meanwhile
+            except Exception as error:  # the test kills servers during the run
                 if time.monotonic() > ends + PATIENCE_SECONDS:
                     raise
                 print(type(error).__name__, file=sys.stderr)
@@ -47,7 +47,7 @@ async def write_all(write: Write, seconds: float) -> None:
 
 
 async def bind(url: str) -> None:
-    """Let the messages get into a queue, as its service does when it runs."""
+    """Bind the queue of the notifications service to the test's event type, as the running service would."""
     async with await aio_pika.connect(url) as connection:
         queue = await (await connection.channel()).get_queue(queue_name("notifications"))
         await queue.bind(EVENTS_EXCHANGE, TYPE)

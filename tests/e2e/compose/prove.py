@@ -1,8 +1,8 @@
 """Tests ``docker-compose.yml``: ``python -m tests.e2e.compose.prove docker compose``.
 
-The arguments are the Compose command. The program starts a separate Compose project with new secrets and a free port, runs
-the demonstration through the gateway while it kills the broker and services, checks that no data were lost, and removes the
-project.
+The arguments are the Compose command. The script starts a separate Compose project with new secrets and a free port,
+and runs the demo through the gateway while killing the broker and services. It then checks that no data was lost, and
+removes the project.
 """
 
 import os
@@ -27,7 +27,9 @@ DOWN_SECONDS = 5
 
 @dataclass(frozen=True, slots=True)
 class Break:
-    """Containers to kill when the demonstration prints a line that contains ``at``. They are restarted after a pause."""
+    """Containers to kill when the demonstration prints a line that contains ``at``. They are restarted after a
+    pause.
+    """
 
     at: str
     killed: Sequence[str]
@@ -103,7 +105,9 @@ def docker(*arguments: str) -> str:
 
 
 def prove(deployment: Deployment) -> None:
-    """Start the deployment, run the demonstration with failures, and check the result. Raises NotProved."""
+    """Start the deployment, run the demo while killing containers, and check the result. Raise ``NotProved`` on
+    failure.
+    """
     started = time.monotonic()
     deployment.compose("up", "--detach", "--build")
     tell(f"up after {time.monotonic() - started:.0f} s")
@@ -131,7 +135,7 @@ def take_down(deployment: Deployment) -> None:
 def see_health(
     deployment: Deployment, jobs: Mapping[str, str], *, within_seconds: float = 0
 ) -> None:
-    """Wait until all services are healthy and all ``jobs`` have the given states. Raises NotProved."""
+    """Wait until all services are healthy and all ``jobs`` have the given states. Raise ``NotProved`` on timeout."""
     until = time.monotonic() + within_seconds
     while True:
         states = {name: state for name, state in deployment.states().items() if name != "demo"}
@@ -163,7 +167,7 @@ def play_and_break(deployment: Deployment) -> None:
 
 
 def see_that_nothing_is_lost(deployment: Deployment, *, within_seconds: float = 60) -> None:
-    """Wait until all events are handled and all webhooks delivered. Raises NotProved."""
+    """Wait until all events are handled and all webhooks are delivered. Raise ``NotProved`` on timeout."""
     until = time.monotonic() + within_seconds
     while lost := losses(deployment.rows):
         if time.monotonic() > until:
@@ -179,7 +183,7 @@ def tell(line: str) -> None:
 
 
 def environment(secrets: Path) -> dict[str, str]:
-    """The environment for Compose: ours, with new secrets, a project name and a free port."""
+    """Return the environment for Compose: the current one plus new secrets, a project name and a free port."""
     with socket.socket() as probe:
         probe.bind(("", 0))
         port = str(probe.getsockname()[1])

@@ -1,4 +1,4 @@
-"""Compares the response of a release with today's. Additions are no difference."""
+"""Compares a response of a released version with that of the current code. Additions do not count as differences."""
 
 import csv
 from collections.abc import Iterator
@@ -11,17 +11,17 @@ import httpx
 
 ATOM = "{http://www.w3.org/2005/Atom}"
 KEYS = ("id", "key", "type", "name")
-"""The fields by which items are matched if a list has another length."""
+"""The fields used to match items when two lists differ in length."""
 
 UNORDERED = {"participants": ("capacity", "member_id", "subject"), "deadlines": ("rule",)}
-"""Lists whose order depends on the query plan if items have the same time, and the fields by which they are sorted here."""
+"""Sort keys for lists whose order depends on the query plan when items have equal timestamps."""
 
 SAME_MOMENT = timedelta(seconds=30)
-"""Some fields are relative to the time of the request."""
+"""The tolerance for timestamps, because some fields depend on the time of the request."""
 
 
 def differences(old: httpx.Response, new: httpx.Response) -> Iterator[str]:
-    """Each as the path of a field, with ``[]`` left out, and after a colon the two values."""
+    """Yield each difference as the path of the field (without list indexes), a colon, and the two values."""
     if old.status_code != new.status_code:
         yield f"status: {old.status_code}, now {new.status_code}"
     elif _type(old) != _type(new):

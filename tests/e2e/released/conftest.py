@@ -1,4 +1,4 @@
-"""The code of each release, unpacked once."""
+"""Fixtures that unpack the code of each release once per test session."""
 
 from collections.abc import Callable
 from functools import cache
@@ -11,5 +11,5 @@ from tests.support.releases import release_of
 
 @pytest.fixture(scope="session")
 def code_of(tmp_path_factory: pytest.TempPathFactory) -> Callable[[str], Path]:
-    """Returns the folder of a released commit."""
+    """A function that returns the folder with the code of a released commit."""
     return cache(lambda commit: release_of(commit, tmp_path_factory.mktemp(commit) / "code"))

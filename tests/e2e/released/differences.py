@@ -1,4 +1,4 @@
-"""The known differences between the behaviour of a release and today's, from ``differences.yaml``."""
+"""Loads the known differences between each release and the current code from ``differences.yaml``."""
 
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
@@ -10,12 +10,12 @@ _KNOWN = yaml.safe_load(Path(__file__).with_suffix(".yaml").read_bytes())
 
 
 def known(section: str, commit: str) -> list[str]:
-    """The patterns of the differences from ``commit`` that have a reason."""
+    """Return the patterns of the known differences from release ``commit``. Entries without a reason are ignored."""
     entries = (one for one in _KNOWN[section] if commit in one["releases"] and one["reason"])
     return [pattern for entry in entries for pattern in entry["where"]]
 
 
 def unexplained(section: str, commit: str, found: Iterable[str]) -> list[str]:
-    """Those of the differences ``found`` that are not on the list."""
+    """Return the differences in ``found`` that match no known pattern."""
     patterns = known(section, commit)
     return sorted({one for one in found if not any(fnmatchcase(one, p) for p in patterns)})

@@ -19,7 +19,7 @@ NO_BROKER = "amqp://127.0.0.1:1/"
 
 
 def database_urls(services: Sequence[Service]) -> dict[str, str]:
-    """The settings that name the databases of ``services``."""
+    """Return the environment variables with the database URLs of ``services``."""
     return {
         f"{s.name.upper()}_DATABASE_URL": s.settings.database_url.get_secret_value()
         for s in services
@@ -27,7 +27,9 @@ def database_urls(services: Sequence[Service]) -> dict[str, str]:
 
 
 async def python_in(code: Path, *arguments: str | Path, **settings: str) -> tuple[int, str]:
-    """Run Python in the folder of a release, whose modules then come first. Returns the exit status and the output."""
+    """Run Python in the folder of a release, so that it imports that release's modules. Return the exit status and
+    output.
+    """
     process = await asyncio.create_subprocess_exec(
         sys.executable,
         *arguments,
@@ -58,7 +60,9 @@ async def serving_release(
     issuer: DevelopmentIssuer,
     broker: str | None = None,
 ) -> AsyncIterator[httpx.AsyncClient]:
-    """A client of the release's services on the databases of ``services``. Without a ``broker``, only their APIs run."""
+    """Run the release's services on the databases of ``services``, and yield a client. Without ``broker``, only the
+    APIs run.
+    """
     own = {"GONGYUE_ISSUER": OWN_ISSUER, "GONGYUE_PUBLIC_URL": SUITE.public_url}
     parts = ("--parts", "api,relay,consumer,timers" if broker else "api")
     async with served_keys(issuer) as keys, AsyncExitStack() as stack:

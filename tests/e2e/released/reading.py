@@ -1,4 +1,4 @@
-"""Finds requests for every GET route of a release, as each role."""
+"""Sends requests to every GET route of a release, as each role."""
 
 import json
 import re
@@ -30,7 +30,7 @@ VALUES = {
     "sha256": "0" * 64,
     "token": "unknown",
 }
-"""For the required parameters that are not ids."""
+"""Values for the required parameters that are not ids."""
 
 _ID = re.compile(r"[a-z]{3}_[0-9a-f]{32}")
 
@@ -53,7 +53,11 @@ def get_routes(commit: str) -> dict[str, Any]:
 
 
 def headers_by_role(issuer: DevelopmentIssuer, backup: Path) -> dict[str, dict[str, str]]:
-    """The public, an officer with each role, and the legal representatives of the members with the most matters."""
+    """Return the request headers of each test user, by role.
+
+    The users are an anonymous visitor, one officer per role, and the legal representatives of the members with the most
+    matters.
+    """
     with ZipFile(backup) as archive:
         participants = archive.read("cases/participants").decode("latin-1")
     members = Counter(re.findall("mem_[0-9a-f]{32}", participants)).most_common(SAMPLES)
@@ -67,7 +71,9 @@ def headers_by_role(issuer: DevelopmentIssuer, backup: Path) -> dict[str, dict[s
 async def read_all(
     http: httpx.AsyncClient, commit: str, roles: Mapping[str, Mapping[str, str]]
 ) -> AsyncIterator[Read]:
-    """Read each route as each role. Ids come from the earlier responses to that role, or else from those to any role."""
+    """Read each route as each role. Ids come from the earlier responses to that role, or else from those to any
+    role.
+    """
     seen: dict[str, dict[str, None]] = {role: dict.fromkeys(_ID.findall(role)) for role in roles}
     operations = get_routes(commit)
     for route in sorted(operations, key=lambda path: path.count("{")):

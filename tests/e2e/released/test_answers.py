@@ -1,4 +1,4 @@
-"""On the data of a release, today's code answers every GET request as that release does."""
+"""Given the data of a release, the current code returns the same GET responses as that release."""
 
 import asyncio
 from collections.abc import Sequence

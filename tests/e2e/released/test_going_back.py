@@ -1,4 +1,4 @@
-"""An association goes back to each release with all its data: it reads, writes, makes a backup, and upgrades again."""
+"""Downgrade to each release with all data, read, write, make a backup, and upgrade again."""
 
 import asyncio
 from pathlib import Path
@@ -42,7 +42,7 @@ CIRCULAR = {
 
 @pytest.fixture(scope="module")
 def example(tmp_path_factory) -> Path:
-    """A backup of today's example association."""
+    """A backup of the example association, made with the current code."""
     folder = tmp_path_factory.mktemp("going_back")
     copy_example(folder / "data", tmp_path_factory)
     with stored(folder / "data") as services:
@@ -99,7 +99,7 @@ async def test_the_example_association_goes_back_and_upgrades_again(
     issuer = DevelopmentIssuer(None, issuer=OWN_ISSUER, environment="development")
     member = Saved(example).unit_with_webhooks()
     async with running_world(services, parts=NO_WEBHOOKS, issuer=issuer) as today:
-        await eventually(lambda: has_sent_all_events(today))  # as docs/operating.md asks
+        await eventually(lambda: has_sent_all_events(today))  # as docs/operating.md requires
     await fresh_topology(rabbit.url, [service.name for service in services])
     async with serving_release(code, services, issuer, rabbit.url) as release:
         reads = read_all(release, commit, headers_by_role(issuer, example))

@@ -1,4 +1,4 @@
-"""The programs of each release work against today's suite: its demo, its tour, and its API scenarios."""
+"""The API clients of each release work against the current code: its demo, its tour and its API scenarios."""
 
 import asyncio
 import csv
@@ -42,7 +42,9 @@ receiver = play.MembersSystems
 play.MembersSystems, play._advance = lambda **_: receiver(), advance
 app()
 """
-"""Starts the release's demo. Left alone, it would listen on all interfaces, and run the release's timers instead of today's."""
+"""Starts the release's demo. Unpatched, it would listen on all interfaces and run the release's timers instead of the
+current ones.
+"""
 
 LAUNCHER = """#!/bin/sh
 PYTHONSAFEPATH=1 PYTHONPATH={code} exec {python} -m deploy.cli "$@"
@@ -71,18 +73,22 @@ async def todays_suite(_postgres):
 
 topologies.embedded = todays_suite
 """
-"""Goes before the release's ``conftest.py``, so that its fixtures get today's suite instead of starting their own."""
+"""Prepended to the release's ``conftest.py``, so that its fixtures use the current suite instead of starting their
+own.
+"""
 
 SCENARIOS = (
     *("calendars", "decisions", "disputes", "evidence", "insiders", "main_stories"),
     *("nobody_acts", "nobody_acts_on_the_register", "officers"),
 )
-"""The modules in ``tests/e2e/cases`` of 1e62f0d, except ``test_killed_services``, which starts and kills its own processes."""
+"""The modules in ``tests/e2e/cases`` of 1e62f0d, except ``test_killed_services``, which starts and kills its own
+processes.
+"""
 
 
 @pytest.fixture
 async def today(postgres, tmp_path) -> AsyncIterator[EmbeddedSuite]:
-    """Today's suite without data. Its keys are in ``tmp_path``."""
+    """The current suite, without data. Its keys are in ``tmp_path``."""
     await asyncio.to_thread(clone_databases, postgres)
     keys = tmp_path / "keys"
     suite = await asyncio.to_thread(prepare, postgres.server, port=0, keys=keys, is_demo=True)
@@ -122,7 +128,7 @@ async def test_the_demo_of_a_release_plays_to_its_end(commit, code_of, today, tm
 
 @pytest.mark.parametrize("commit", RELEASED[1:])  # the first release has no tour
 def test_the_tour_of_a_release_succeeds(commit, code_of, tmp_path, tmp_path_factory):
-    """Today's suite takes the place of ``gongyue up``. All other commands are the release's own."""
+    """The current suite replaces ``gongyue up``. All other commands run the release's own code."""
     code, launcher = code_of(commit), tmp_path / ".venv" / "bin" / "gongyue"
     launcher.parent.mkdir(parents=True)
     launcher.write_text(LAUNCHER.format(code=code, python=sys.executable))

@@ -1,4 +1,4 @@
-"""One running suite for each test module."""
+"""Fixture that starts the services once per test module."""
 
 from collections.abc import AsyncIterator
 

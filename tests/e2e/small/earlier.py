@@ -1,4 +1,4 @@
-"""Data that come from elsewhere: from commit 1e62f0d, and through the commands that a deployment in containers has."""
+"""Backups from other sources for restore tests: from release 1e62f0d, and from a container deployment."""
 
 import asyncio
 import subprocess
@@ -26,7 +26,7 @@ COMMAND = (sys.executable, "-m", "deploy.cli")
 
 
 async def gongyue(*arguments: str | Path, code: Path = ROOT, env: Mapping[str, str]) -> None:
-    """Run a command of the release in the folder ``code``."""
+    """Run a ``gongyue`` command, using the release in the folder ``code``."""
     process = await asyncio.create_subprocess_exec(
         *COMMAND, *arguments, cwd=code, env=env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
     )
@@ -35,9 +35,9 @@ async def gongyue(*arguments: str | Path, code: Path = ROOT, env: Mapping[str, s
 
 
 async def backup_of_release(folder: Path, members: int) -> tuple[Path, dict]:
-    """A backup that commit 1e62f0d has made of so many members, and its register.
+    """Run release 1e62f0d with ``members`` members, back it up, and return the backup file and the register.
 
-    The one in ``tests/released`` is that of an example, whose clock was advanced.
+    The backup in ``tests/released`` is unsuitable, because it comes from a demo whose clock was advanced.
     """
     code = release_of("1e62f0d", folder)
     data, file, port = folder / "data", folder / "1e62f0d.zip", str(free_port())
@@ -77,13 +77,17 @@ async def backup_of_release(folder: Path, members: int) -> tuple[Path, dict]:
         process.terminate()
         await process.wait()
         server = data / "postgres"
-        if server.is_symlink():  # the files are in another folder if the test runs as root
+        if server.is_symlink():  # When the test runs as root, the files are in another folder.
             await asyncio.to_thread(subprocess.run, ["rm", "-rf", server.resolve()], check=True)
     return file, register
 
 
 async def through_another_deployment(file: Path, postgres: TestPostgres) -> Path:
-    """Restore a backup of a small server on another PostgreSQL, and back that up. Returns the folder with the three files."""
+    """Restore a small server's backup on another PostgreSQL server and back it up again, as a container deployment
+    does.
+
+    Return the folder with ``backup.zip``, ``.env`` and ``sign-in.tar``.
+    """
     with ZipFile(file) as archive:
         archive.extractall(file.parent, [n for n in archive.namelist() if n.startswith("server/")])
     folder = file.parent / "server"

@@ -1,4 +1,4 @@
-"""Somebody who has a new server and one page of the manual."""
+"""A simulated operator who sets up a new server by following one page of the manual."""
 
 import asyncio
 import re
@@ -25,25 +25,28 @@ MAIL_HOST, MAIL_PASSWORD = "smtp.association.cn", "授权#码/a@b"
 PUBLISHED = "/srv/published.git"
 
 Answer = str | Callable[[str], str] | None
-"""What to type, or how it follows from the screen. None: the connection breaks."""
+"""The input for a prompt: a string, a function of the screen's text, or None to simulate a dropped connection."""
 
 Dialogue = Sequence[tuple[str, Answer]]
-"""For each prompt: words that must stand before it, and the answer."""
+"""For each prompt, the text that must precede it and the answer to give."""
 
 
 def commands_in(page: str) -> list[str]:
-    """The commands on a page of the manual, in blocks and in the text."""
+    """Return the ``sudo`` commands on a manual page, from code blocks and inline code."""
     text = (ROOT / "docs" / page).read_text(encoding="utf-8")
     return ["".join(found) for found in re.findall(r"^(sudo .*)$|`(sudo [^`]*)`", text, re.M)]
 
 
 def zone_at_noon() -> str:
-    """A time zone in which e-mail does not wait for the morning, and no timer of the server is due."""
+    """Return a time zone in which it is noon, so that e-mail is sent at once and no server timer is due."""
     return f"Etc/GMT{time.gmtime().tm_hour - 12:+}"
 
 
 class Office:
-    """``untried``: the commands of the page that were not typed yet. ``sheet``: the password of the backups."""
+    """An operator who runs the commands of a manual page on a server.
+
+    ``untried`` holds the page's commands that have not been run yet. ``sheet`` is the printed backup password.
+    """
 
     def __init__(self, page: str, server: BareServer, mails: Mailbox, published: Published) -> None:
         self.server, self.mails = server, mails
@@ -53,13 +56,13 @@ class Office:
         self.http = server.client(follow_redirects=True)
 
     async def types(self, words: str, dialogue: Dialogue = (), *, status: int = 0) -> str:
-        """Type the command of the page that matches ``words``. Returns what the screen shows."""
+        """Run the page's command that matches the pattern ``words`` and return its output."""
         (command,) = {line for line in self._commands if re.search(words, line)}
         self.untried.discard(command)
         return await self.run(command.replace("ADDRESS", PUBLISHED), dialogue, status=status)
 
     async def run(self, command: str, dialogue: Dialogue = (), *, status: int = 0) -> str:
-        """Type any command."""
+        """Run any shell command on the server, answer its prompts from ``dialogue``, and return its output."""
         return await asyncio.to_thread(self._talk, command, dialogue, status)
 
     def _talk(self, command: str, dialogue: Dialogue, status: int) -> str:
@@ -84,18 +87,18 @@ class Office:
         return screen
 
     async def publish(self, name: str) -> None:
-        """Let the repository have this release as its newest commit."""
+        """Point the repository's ``main`` branch at the named release."""
         await self.run(f"sudo git -C {PUBLISHED} branch -f main {self._published.commits[name]}")
 
     async def runs(self) -> str:
-        """The name of the release whose process serves."""
+        """Return the name of the running release."""
         pid = await self.run("systemctl show --value --property MainPID gongyue")
         line = await self.run(f"cat /proc/{pid.strip()}/cmdline")
         (name,) = (name for name, commit in self._published.commits.items() if commit in line)
         return name
 
     def mail_account(self, password: str = MAIL_PASSWORD) -> Dialogue:
-        """The answers about the mailbox."""
+        """Return the answers to the SMTP account prompts."""
         return [
             ("From which address", "office@association.cn"),
             ("SMTP", MAIL_HOST),
@@ -104,11 +107,11 @@ class Office:
         ]
 
     def number(self) -> Dialogue:
-        """The number from the e-mail that has just arrived."""
+        """Return the answer to the prompt for the verification code, read from the latest e-mail."""
         return [("Type its number", lambda _: str(self.mails.to(LI)[-1]["Subject"])[:6])]
 
     def place(self, password: str = backup_place.PASSWORD) -> Dialogue:
-        """The answers about the place for backups."""
+        """Return the answers to the prompts for the SFTP backup destination."""
         return [
             ("SFTP", backup_place.HOST),
             ("SHA256:", backup_place.ACCOUNT),
@@ -117,7 +120,10 @@ class Office:
         ]
 
     def printing(self, *, is_first: bool = False) -> Dialogue:
-        """Copy the password of the backups from the screen. The first installer asks only for its last group."""
+        """Return the answers that confirm the backup password, which is copied from the screen to ``sheet``.
+
+        The first release's installer (``is_first``) asks only for the password's last group of characters.
+        """
 
         def copy(screen: str) -> str:
             (self.sheet,) = re.findall(r"^    (\w{6} .*)$", screen, re.MULTILINE)
@@ -127,7 +133,9 @@ class Office:
         return [("shown only once", copy), *([] if is_first else whole)]
 
     async def sign_in(self, officer: str, app: TOTP | None = None) -> tuple[Caller, TOTP]:
-        """Sign in with the authenticator ``app``, or set one up."""
+        """Sign in with the TOTP authenticator ``app``, or set up a new one. Return the API client and the
+        authenticator.
+        """
         self.http.cookies.clear()
         form = (await self.http.get("/sign-in?to=/zh/")).url
         await self.http.post(form, data={"address": officer})
@@ -135,7 +143,7 @@ class Office:
         page = await self.http.post(form, data={"code": code})
         secrets = re.findall("<code>([A-Z2-7]{32})</code>", page.text)
         assert len(secrets) == (app is None), "only the first sign-in sets up an app"
-        # An app's number counts once, and the one of the next half minute counts already.
+        # A TOTP code works only once, but the code of the next 30 seconds is already accepted.
         later = 30 if app else 0
         app = app or TOTP(secrets[0])
         home = await self.http.post(form, data={"number": app.at(int(time.time()) + later)})
@@ -163,7 +171,7 @@ class Office:
 async def new_office(
     page: str, published: Published, release: str, place: BackupPlace
 ) -> AsyncIterator[Office]:
-    """An office that has typed the first two lines of ``page``, while ``release`` was the newest."""
+    """Yield an ``Office`` on a new server that has run the first two commands of ``page`` and cloned ``release``."""
 
     def lets_in(_mechanism: str, user: bytes, password: bytes) -> bool:
         return (user, password) == (b"office@association.cn", MAIL_PASSWORD.encode())
@@ -185,7 +193,7 @@ async def new_office(
 
 
 def first_answers(office: Office) -> Dialogue:
-    """The answers to the first installer, without a mistake."""
+    """Return valid answers to all prompts of the first release's installer."""
     return [
         ("host name", HOST),
         ("Your e-mail address", LI),

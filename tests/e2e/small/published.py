@@ -1,4 +1,4 @@
-"""The repository from which servers get Gongyue, with the releases that the story needs."""
+"""A Git repository from which test servers install Gongyue, with the releases that the scenario needs."""
 
 import re
 import shutil
@@ -16,9 +16,11 @@ NEVER_READY = 'import sys, time\nif "serve" in sys.argv:\n    time.sleep(3600)\n
 
 
 class Published:
-    """``commits`` by name, each after the one before:
+    """A Git repository with three consecutive releases, whose commits are in ``commits`` by name.
 
-    ``first``: the first commit with the installer. ``today``: this code. ``broken``: migrates, and is never ready.
+    - ``first``: the first commit that has the installer.
+    - ``today``: the current code.
+    - ``broken``: runs its migrations but never becomes ready.
     """
 
     def __init__(self, folder: Path) -> None:
@@ -46,15 +48,15 @@ class Published:
             r"(?m)^READY_SECONDS = \d+$", "READY_SECONDS = 3", releases.read_text()
         )
         assert found == 1
-        releases.write_text(impatient)  # a release waits for its own start, which never comes here
+        releases.write_text(impatient)  # Shorten the timeout, because this release never starts.
         self._release("broken", "90.1.0")
 
     def locks(self) -> list[str]:
-        """What the releases need from pip."""
+        """Return the pip lock file of each release."""
         return [self._git("show", f"{commit}:{LOCK}") for commit in self.commits.values()]
 
     def packages(self) -> set[str]:
-        """What the manual and the releases need from apt."""
+        """Return the apt packages that the manual and the releases need."""
         scripts = "\n".join(self._git("show", f"{c}:{BUILD}") for c in self.commits.values())
         return {"git", *" ".join(re.findall(r"^packages='(.*)'", scripts, re.MULTILINE)).split()}
 

@@ -1,4 +1,6 @@
-"""The two pages about one small server, word by word, on bare Debian servers with 1 GB of memory."""
+"""Follow the English and Chinese small-server manuals, command by command, on bare Debian servers with 1 GB of
+memory.
+"""
 
 import asyncio
 import re
@@ -81,7 +83,7 @@ async def state_of(office: Office) -> tuple[int, str]:
 
 
 def kept_by(office: Office, folder: Path) -> Path:
-    """A copy of the last backup on the server's own disk."""
+    """Copy the latest backup from the server's own disk to ``folder`` and return the copy's path."""
     last = max((office.server.root / "var/backups/gongyue").glob("*.zip"))
     (folder / last.name).write_bytes(last.read_bytes())
     return folder / last.name
@@ -113,7 +115,7 @@ async def install_with_mistakes(office: Office) -> None:
     assert '"1"' in await office.run("apt-config dump APT::Periodic::Unattended-Upgrade")
     places = "/etc/gongyue /var/backups/gongyue /var/lib/gongyue"
     assert await office.run(f"sudo find {places} -maxdepth 0 -perm /go=rwx") == ""
-    secret = [("", office.sheet.replace(" ", ""))]  # as input, because commands are logged
+    secret = [("", office.sheet.replace(" ", ""))]  # Passed on stdin, because commands are logged.
     await office.run(f"printf '> '; sudo grep -rqf - {places} /var/log", secret, status=1)
 
 
@@ -126,7 +128,7 @@ async def kill_during_an_import(office: Office, officer: Caller) -> None:
     async def is_done() -> bool:
         return (await officer.get(f"/v1/imports/{job['id']}"))["status"] == "done"
 
-    # The process stands still until it is killed, so the import cannot end meanwhile.
+    # Suspend the process until it is killed, so that the import cannot finish in the meantime.
     pid = (await office.run("systemctl show --value --property MainPID gongyue")).strip()
     with office.server.start(f"sudo sh -c 'echo ready; read _; kill -STOP {pid}'") as stopping:
         await asyncio.to_thread(stopping.stdout.readline)
@@ -232,13 +234,13 @@ async def get_a_release_that_is_never_ready(office: Office) -> None:
     assert "The nightly upgrade has failed" in office.mails.to(LI)[-1].get_content()
     assert "no earlier release" in await office.types("server back$", status=1)
     await office.run(in_membership(A_DELETION))
-    await office.types("server backup")  # of databases that the other release has migrated
+    await office.types("server backup")  # Backs up databases that the broken release has migrated.
     await office.types("server restore", [("Which one", lambda s: listed(s, "this")[-1]), AGREES])
     assert (await office.runs(), (await state_of(office))[0]) == ("today", MEMBERS)
 
 
 def listed(screen: str, which: str) -> list[str]:
-    """The numbers of the backups of this or another server."""
+    """Return the menu numbers of the backups of ``which`` server: "this" or "another"."""
     return re.findall(rf"^ *(\d+) .* {which} server$", screen, re.MULTILINE)
 
 
@@ -273,7 +275,8 @@ async def restore_the_lost_server(office: Office, sheet: str, register: tuple, a
     await office.types(
         "server restore",
         [
-            ("Which one", lambda s: listed(s, "another")[-2]),  # before the broken release
+            # The backup from before the broken release.
+            ("Which one", lambda s: listed(s, "another")[-2]),
             ("from your sheet", office.sheet),
             ("password of other backups", slip),
             ("typing mistake", sheet.lower()),

@@ -1,4 +1,4 @@
-"""August to November: withdrawals, a day without e-mail, and a ballot."""
+"""August to November of the year-long scenario: withdrawals, a one-day e-mail outage, and a ballot."""
 
 from playwright.async_api import expect
 
@@ -52,7 +52,7 @@ async def september_the_mailbox_refuses_for_a_day(they: People) -> None:
         await they.page.reload()
         return "请联系协会：0571-88001234" in await they.page.get_by_role("status").inner_text()
 
-    # Sign-in caches the association for a minute, and the months since January can take less.
+    # Sign-in caches the association's details for a minute, and the steps since January may have taken less than that.
     await eventually(shows_telephone, within=70)
     await they.page.go_back()
 

@@ -1,4 +1,4 @@
-"""The State Council's notice of the holidays of a year."""
+"""Helper that records the State Council's annual notice of public holidays."""
 
 from datetime import date, timedelta
 
@@ -8,7 +8,7 @@ HOLIDAYS = (("元旦", 1, 1, 1), ("清明节", 4, 4, 6), ("劳动节", 5, 1, 5),
 
 
 async def paste_the_notice(they: People, year: int) -> date:
-    """Enter an invented notice on the page of the days off. Returns its working Saturday."""
+    """Paste a fictitious holiday notice into the days-off page, and return the Saturday that it makes a working day."""
     lines = []
     for name, month, first, last in HOLIDAYS:
         until = f"至{last}日" if last > first else ""

@@ -1,4 +1,4 @@
-"""December: next year's days off, the report to the authority, and the list as the year has left it."""
+"""December of the year-long scenario: next year's holidays, the annual report, and the year-end member list."""
 
 from playwright.async_api import expect
 

@@ -1,4 +1,4 @@
-"""The list of 100 members that the office has kept in Excel. It has no e-mail address, no sector and no first day."""
+"""The office's existing Excel list of 100 members, which has no e-mail addresses, sectors or join dates."""
 
 import io
 from random import Random
@@ -12,7 +12,7 @@ TRADES = "网络科技有限公司 数据服务有限公司"
 NAMES = [p + w + t for t in TRADES.split() for p in PLACES.split() for w in WORDS.split()]
 
 UNITS = dict(zip(("chen", "liu", "yang"), NAMES, strict=False))
-"""The representatives who take part in the story, with their units."""
+"""The name of each representative in the scenario, mapped to the unit's name."""
 
 COUNCIL = NAMES[:12]
 FUNCTIONS = {**dict.fromkeys(COUNCIL, "理事单位"), NAMES[0]: "会长单位；理事单位"}
@@ -34,7 +34,7 @@ ROWS = [
 
 
 def workbook() -> bytes:
-    """The file, with a title above the headings."""
+    """Return the list as an Excel file, with a title row above the headings."""
     book, file = Workbook(), io.BytesIO()
     for row in (["会员单位通讯录"], ROWS[0], *(one.values() for one in ROWS)):
         book.worksheets[0].append(list(row))

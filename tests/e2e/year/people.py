@@ -1,4 +1,7 @@
-"""The people of the year. They read Chinese, sign in by e-mail, and type no address but that of the home page."""
+"""Browser driver for the users in the year-long scenario.
+
+They use the Chinese pages, sign in by e-mail, and type no URL except that of the home page.
+"""
 
 import asyncio
 import io
@@ -24,7 +27,9 @@ from tests.support.postgres import ZONE, TestPostgres
 from tests.support.topologies import Suite, embedded
 
 LIN, WANG, ZHAO = "secretary-lin", "registrar-wang", "registrar-zhao"
-"""The officers. ``Visitor`` gives a desk to whose name begins with a role, and a phone to everybody else."""
+"""The officers. ``Visitor`` uses a desktop screen for names that start with a role, and a phone screen for all
+others.
+"""
 
 SENDER = "office@association.example"
 Sheets = dict[str, list[dict[str, str]]]
@@ -35,12 +40,16 @@ def address_of(who: str) -> str:
 
 
 def written(day: date) -> str:
-    """A day as the pages write it."""
+    """Format a date as the Chinese pages do."""
     return f"{day.year}年{day.month}月{day.day}日"
 
 
 class People(Visitor):
-    """``year``: that of the story. ``phones``, ``printed``: what officers sign in with. ``days_off``: those that they entered."""
+    """A browser that acts as each user of the scenario in turn.
+
+    ``year`` is the scenario's year. ``phones`` holds the officers' authenticator apps, ``printed`` the recovery codes,
+    and ``days_off`` the holidays that the officers have recorded.
+    """
 
     locale = "zh-CN"
     mails: Mailbox
@@ -53,7 +62,7 @@ class People(Visitor):
         self.days_off: set[date] = set()
 
     async def wait_until(self, month: int, day: int) -> None:
-        """Let the time pass until ten in the morning. It is the only thing that is no click."""
+        """Advance the test clock to 10:00 on this date. This is the only step that bypasses the browser."""
         token = self.suite.issuer.token(sub="dev:clock", roles=[Role.OPERATOR])
         clock = Caller(self.suite.http, token)
         now = datetime.fromisoformat((await clock.get("/v1/test-clock"))["now"])
@@ -61,7 +70,7 @@ class People(Visitor):
         await clock.post("/v1/test-clock", {"days": step.days, "seconds": step.seconds})
 
     def working_day(self, month: int, day: int, *, plus: int = 0) -> date:
-        """The first working day from this one on, as the calendar on the wall has it."""
+        """Return the first working day in China on or after this date plus ``plus`` days."""
         found = date(self.year, month, day) + timedelta(days=plus)
         while found in self.days_off or not country_holidays("CN").is_working_day(found):
             found += timedelta(days=1)
@@ -84,7 +93,7 @@ class People(Visitor):
         await self.enter("电子邮箱", address_of(who))
 
     async def enter(self, label: str, text: str) -> None:
-        """Type into the field with this label, and press the key Enter."""
+        """Fill in the field with this label and press Enter."""
         field = self.page.get_by_label(label).first
         await field.fill(text)
         async with self.page.expect_navigation():
@@ -98,30 +107,30 @@ class People(Visitor):
             await target.click()
 
     async def go(self, who: str, entry: str, *links: str) -> None:
-        """Continue as ``who`` with an ``entry`` of the menu, and follow ``links`` as soon as each is there."""
+        """Switch to the user ``who``, open the menu item ``entry``, and follow each of ``links`` once it appears."""
         await self.become(who)
         if not self.page.url.startswith(self.url):
             await self.page.goto(self.url)
         item = self.page.get_by_role("navigation").get_by_role("link", name=entry, exact=True)
-        # Who is no member yet has only the association's name to click on.
+        # Non-members have no menu item for the home page, so click the association's name.
         await self.click(self.page.locator("header .home") if entry == "首页" else item.first)
         for link in links:
             await self.sees(link)
             await self.follow(link)
 
     async def look_up(self, who: str, unit: str) -> None:
-        """Continue as ``who`` on the page of a unit."""
+        """Switch to the user ``who``, search for a unit by name, and open its page."""
         await self.go(who, "成员")
         await self.enter("名称", unit)
         await self.follow(unit)
 
     async def agrees(self, who: str, title: str) -> None:
-        """The second officer finds on the home page what waits."""
+        """Approve a pending request as the second officer ``who``, starting from the home page."""
         await self.go(who, "首页", title)
         await self.do("同意")
 
     async def reads(self, *texts: str, never: str = "") -> None:
-        """The page has all ``texts``, no key that only programs understand, and not ``never``."""
+        """Assert that the page shows all ``texts``, no internal ids, and not the text ``never``."""
         for text in texts:
             await self.sees(text)
         page = await self._text()
@@ -136,14 +145,14 @@ class People(Visitor):
         await eventually(has_arrived, within=30)
 
     async def saves(self, target: Locator) -> bytes:
-        """The file that the browser saves after a click."""
+        """Click ``target`` and return the content of the downloaded file."""
         async with self.page.expect_download() as download:
             await target.click()
         file = Path(await (await download.value).path())
         return await asyncio.to_thread(file.read_bytes)
 
     async def opens_workbook(self, link: str) -> Sheets:
-        """The rows of each sheet of the workbook behind a link, as texts by heading."""
+        """Download the workbook behind a link and return each sheet's rows as dicts of strings, keyed by heading."""
         content = await self.saves(self.page.get_by_role("link", name=link).first)
         sheets: Sheets = {}
         for sheet in load_workbook(io.BytesIO(content)):
@@ -154,7 +163,9 @@ class People(Visitor):
 
 @asynccontextmanager
 async def installed(postgres: TestPostgres, patch: pytest.MonkeyPatch) -> AsyncIterator[People]:
-    """An empty installation with two officers. The clock cannot go back, so the story takes the year after this one."""
+    """Start an empty installation with two officers. The scenario runs in the next calendar year, because the clock
+    cannot go back.
+    """
     async with mailbox() as mails, chromium() as browser:
         officers = f"{address_of(LIN)} secretary, {address_of(WANG)} registrar mediator"
         patch.setenv("GONGYUE_OFFICERS", officers)

@@ -1,4 +1,4 @@
-"""Settings that would fail only when something uses them."""
+"""Invalid settings are rejected at startup instead of failing on first use."""
 
 import re
 import socket
@@ -92,7 +92,7 @@ def test_a_service_does_not_start_with_a_bad_setting_and_says_which(
 ) -> None:
     with (
         socket.socket() as closed
-    ):  # if the service started nevertheless, it would reach nothing but this
+    ):  # if the service does start, it can only connect to this closed port
         closed.bind(("127.0.0.1", 0))
         address = f"127.0.0.1:{closed.getsockname()[1]}"
         settings = {

@@ -48,7 +48,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 async def deployment(
     postgres: TestPostgres, rabbit: RabbitNode, monkeypatch: pytest.MonkeyPatch
 ) -> AsyncIterator[Mailbox]:
-    """A complete deployment that no service runs on. Yields its mail server."""
+    """Configure a complete deployment with no running services, and yield its mail server."""
     for name in NAMES:
         url = await asyncio.to_thread(postgres.clone, "empty", lambda _url: None)
         monkeypatch.setenv(f"{name.upper()}_DATABASE_URL", url)

@@ -1,4 +1,4 @@
-"""A broker without memory accepts connections, but no events."""
+"""A broker that is out of memory accepts connections but blocks publishing."""
 
 import asyncio
 from collections import Counter

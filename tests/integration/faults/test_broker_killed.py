@@ -121,7 +121,7 @@ async def _publish_until_known(bus: RabbitBus, batch: list[Message]) -> set[byte
 
 
 async def _bind_by_consuming_once(node: RabbitNode, key: str = "a.thing.#") -> None:
-    """Connect a consumer once to create the bindings. The queue keeps them."""
+    """Connect a consumer once to create the queue's bindings, which persist after it disconnects."""
     reader = Reader()
     bus = RabbitBus(node.url)
 

@@ -38,7 +38,9 @@ async def _run(
     crash: float = 0.3,
     transactions: int = TRANSACTIONS,
 ) -> tuple[Verdict, int]:
-    """Commit transactions while the broker is killed. Returns the verdict and the number of process restarts."""
+    """Commit transactions while the broker is killed repeatedly. Return the verdict and the number of process
+    restarts.
+    """
     publisher, listener = await new_database(), await new_database()
     await prepare(publisher, listener, aggregates=AGGREGATES)
     await fresh_topology(node.url, ["notifications"])
@@ -70,13 +72,14 @@ async def _all_published(publisher: Database) -> bool:
     return not waiting
 
 
-@pytest.mark.soak  # test-slow has the same on the bus in the process, and test_broker_killed
+# The test-slow suite covers this with the in-memory bus and in test_broker_killed.
+@pytest.mark.soak
 @pytest.mark.rabbit
 @pytest.mark.parametrize("relays", [1, 4])
 async def test_events_over_rabbitmq_have_one_effect_although_the_broker_is_killed(
     new_database: NewDatabase, breakable_rabbit: RabbitNode, relays: int
 ) -> None:
-    """Relays also crash after the broker's confirm, so that they publish some events twice."""
+    """The relays also crash after the broker's confirmation, so some events are published twice."""
     verdict, crashes = await _run(new_database, breakable_rabbit, relays=relays)
     assert crashes > 0, "no relay crashed, so the test proves nothing"
     assert verdict.is_sound, verdict
@@ -148,7 +151,7 @@ async def test_events_on_the_in_memory_bus_have_one_effect_although_the_process_
 def _grows(
     listener: Database, writing: "asyncio.Task[set[Effect]]"
 ) -> Callable[[], Awaitable[bool]]:
-    """Make a probe. It returns True once there are more effects than at its first call, or ``writing`` is done."""
+    """Build a probe that returns True once there are more effects than at its first call, or ``writing`` is done."""
     before: list[int] = []
 
     async def probe() -> bool:

@@ -1,4 +1,4 @@
-"""A consumer goes on if one of its queues is deleted and declared again, also if the broker does not tell it."""
+"""A consumer recovers when one of its queues is deleted and redeclared, even if the broker does not notify it."""
 
 from collections.abc import Callable, Sequence
 from functools import partial

@@ -1,6 +1,6 @@
-"""PostgreSQL is away for ten minutes while events arrive. None of them is lost or put aside, and their order is kept.
+"""Events that arrive during a ten-minute PostgreSQL outage are not lost, reordered or treated as poison messages.
 
-The pauses between the attempts are 300 times shorter than in production, and the broker gives up after 2 deliveries.
+Retry delays are 300 times shorter than in production, and the broker's delivery limit is 2.
 """
 
 import asyncio
@@ -35,7 +35,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 SOME_DAY = datetime(2026, 3, 10, tzinfo=UTC)
 BEFORE, LAST = 5, 45
 ATTEMPTS = 55
-"""In ten minutes a consumer tries this often, with pauses of up to 15 seconds."""
+"""The number of attempts that a consumer makes in ten minutes, with retry delays of up to 15 seconds."""
 RECONNECTIONS = 5
 
 
@@ -54,7 +54,7 @@ class Counting(Ingestor):
 
 
 class Hasty(Counting):
-    """Deliberately wrong: takes a message that comes again for one that crashed a process."""
+    """A deliberately faulty ingestor that treats every redelivered message as having crashed a process."""
 
     def __init__(self, *parts):
         super().__init__(*parts)
@@ -76,7 +76,7 @@ async def _once(store):
 
 @pytest.fixture
 async def outage(tmp_path, rabbit, monkeypatch):
-    """Runs the outage with a consumer of the given class. Returns its database, which is back."""
+    """Provide a function that simulates the outage with a given ingestor class and returns the restarted database."""
     monkeypatch.setattr(workers, "FIRST_PAUSE_SECONDS", 0.01)
     monkeypatch.setattr(workers, "LONGEST_PAUSE_SECONDS", 0.05)
     server, bus = EmbeddedPostgres(tmp_path / "data", durable=False), RabbitBus(rabbit.url)
@@ -115,7 +115,8 @@ async def outage(tmp_path, rabbit, monkeypatch):
     await bus.close()
     await database.close()
     await asyncio.to_thread(server.stop)
-    shutil.rmtree((tmp_path / "data").resolve())  # in another folder if the test runs as root
+    # The data is in another directory if the test runs as root.
+    shutil.rmtree((tmp_path / "data").resolve())
 
 
 async def test_no_event_is_lost_or_put_aside_in_an_outage_of_the_database(outage):
@@ -125,7 +126,7 @@ async def test_no_event_is_lost_or_put_aside_in_an_outage_of_the_database(outage
 
 
 async def test_a_consumer_that_takes_failures_for_crashes_loses_events(outage, monkeypatch):
-    """The control: the test above would notice it."""
+    """Negative control: shows that the previous test would detect a faulty consumer."""
     monkeypatch.setattr(rabbit_module, "_insist", _once)
     assert await _put_aside(await outage(Hasty)) != []
 
@@ -153,5 +154,5 @@ async def _put_aside(database):
 
 
 async def _is_settled(database, count):
-    """All events have arrived, or some were put aside."""
+    """Check whether all events have been applied, or any were stored as poison messages."""
     return await _has_effects(database, count) or await _put_aside(database)

@@ -1,4 +1,4 @@
-"""While PostgreSQL is stopped, starts or crashes, requests get an answer that says when to repeat them."""
+"""While PostgreSQL is stopped, starting or crashed, requests get 503 with a ``Retry-After`` header."""
 
 import asyncio
 import shutil
@@ -30,7 +30,8 @@ def server(tmp_path):
     with EmbeddedPostgres(tmp_path / "data", durable=False) as server:
         server.create_database("membership", owner="membership")
         yield server
-    shutil.rmtree((tmp_path / "data").resolve())  # in another folder if the test runs as root
+    # The data is in another directory if the test runs as root.
+    shutil.rmtree((tmp_path / "data").resolve())
 
 
 @pytest.fixture
@@ -43,7 +44,7 @@ def service(server):
 
 
 class Callers:
-    """Callers who read and write without a pause."""
+    """Concurrent clients that send read and write requests continuously."""
 
     def __init__(self, suite):
         self._suite = suite
@@ -61,7 +62,9 @@ class Callers:
         assert outcomes == [None] * ALIKE
 
     async def get(self, expected):
-        """Wait until all ``expected`` answers have arrived from now on."""
+        """Reset the response counts, then wait until each ``expected`` response (such as "GET 200") has been
+        received.
+        """
         self._answers.clear()
         await eventually(lambda: self._have(expected))
 
@@ -77,7 +80,8 @@ class Callers:
                 answer = await caller.ask(method, path, body)
                 assert answer.status_code != 503 or answer.headers["retry-after"] == "5"
                 self._answers[f"{method} {answer.status_code}"] += 1
-                await asyncio.sleep(0)  # a refusal at once would not let others run
+                # Yield to other tasks, which an immediate error response would not do.
+                await asyncio.sleep(0)
 
 
 async def test_requests_are_answered_with_503_until_the_database_is_back(server, service):

@@ -97,7 +97,9 @@ async def test_unroutable_events_are_published_once_the_queue_is_bound_again(
 async def test_consumer_that_lost_its_binding_requests_the_missing_events(
     new_database: NewDatabase, rabbit: RabbitNode, bus: RabbitBus
 ) -> None:
-    """The broker reports no error, because another queue is bound. The consumer notices the gap in the sequence numbers."""
+    """The broker reports no error, because another queue is bound. The consumer notices the gap in the sequence
+    numbers.
+    """
     publisher, listener, other = await new_database(), await new_database(), await new_database()
     await prepare(publisher, listener, aggregates=AGGREGATES)
     handlers: EventHandlers = {BulletinPublished: [each(_handle)]}

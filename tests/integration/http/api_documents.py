@@ -24,12 +24,12 @@ COMMON = {
 
 
 def operation_id_of(service: str, name: str) -> str:
-    """The id of an operation. Those that all services have end in the name of the service."""
+    """Return an operation's ``operationId``. Operations common to all services have the service name as a suffix."""
     return f"{name}_of_{service}" if name in COMMON else name
 
 
 def documents_of(world: World) -> dict[str, Any]:
-    """The OpenAPI documents of the services."""
+    """Return the Schemathesis schema of each service, by service name."""
     return {
         service: schemathesis.openapi.from_dict(without_tokens(document_of(app)))
         for service, app in world.apps.items()
@@ -37,13 +37,13 @@ def documents_of(world: World) -> dict[str, Any]:
 
 
 def check_response(documents: dict[str, Any], operation: Operation, answer: httpx.Response) -> None:
-    """Fail unless the response is as the document describes it."""
+    """Assert that the response conforms to the operation's OpenAPI description."""
     described = documents[operation[0]].find_operation_by_id(operation_id_of(*operation))
     described.validate_response(answer)
 
 
 def without_tokens(document: dict[str, Any]) -> dict[str, Any]:
-    """The OpenAPI document without its security part, because the tests add real tokens themselves."""
+    """Return the OpenAPI document without security requirements, because the tests add real tokens themselves."""
     paths = {
         path: {
             method: {key: value for key, value in operation.items() if key != "security"}

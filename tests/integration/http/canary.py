@@ -1,4 +1,4 @@
-"""Checks that a refused request is not repeated in the response or the log."""
+"""Checks that the content of a rejected request is not echoed in the response or the log."""
 
 import httpx
 import pytest
@@ -9,7 +9,9 @@ CANARY = "kanarienvogel"
 
 
 def assert_problem(answer: httpx.Response, status: int, log: pytest.LogCaptureFixture) -> None:
-    """Checks that the response is a problem document with ``status``. Neither it nor the log may contain ``CANARY``."""
+    """Assert that the response is a problem document with ``status``, and that ``CANARY`` is in neither it nor the
+    log.
+    """
     assert answer.status_code == status, answer.text
     assert answer.headers["content-type"] == MEDIA_TYPE
     assert answer.json()["status"] == status

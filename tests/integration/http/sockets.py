@@ -1,4 +1,6 @@
-"""Runs an app on a real server, and sends raw bytes to it, also requests that no client library would send."""
+"""Helpers to run an app on a real server and send it raw bytes, including requests that no client library would
+send.
+"""
 
 import asyncio
 from collections.abc import AsyncIterator, Iterable, Mapping
@@ -21,7 +23,7 @@ class Answer(NamedTuple):
 
 
 class Listening:
-    """A server on a free port of this machine."""
+    """A raw-socket client for a test server that listens on a local port."""
 
     def __init__(self, port: int) -> None:
         self.port = port
@@ -49,7 +51,9 @@ class Listening:
 
 
 async def read_answer(reader: asyncio.StreamReader) -> Answer | None:
-    """The next response on a connection. None if the connection ends before the response is complete."""
+    """Read the next response from a connection. Return None if the connection closes before the response is
+    complete.
+    """
     try:
         head = (await reader.readuntil(b"\r\n\r\n")).decode("latin-1").split("\r\n")
         pairs = (line.partition(":") for line in head[1:] if line)
@@ -66,7 +70,7 @@ def as_bytes(
     headers: Mapping[str, str] | Iterable[tuple[str, str]] = (),
     body: bytes | None = None,
 ) -> bytes:
-    """An HTTP request as bytes."""
+    """Serialize an HTTP request."""
     lines = [f"{method} {path} HTTP/1.1", "Host: suite.test"]
     pairs = headers.items() if isinstance(headers, Mapping) else headers
     lines += [f"{name}: {value}" for name, value in pairs]

@@ -141,7 +141,7 @@ async def test_a_refused_file_is_told_the_types_and_the_size_that_are_accepted(
 
 
 async def test_json_can_begin_with_a_byte_order_mark(world: World) -> None:
-    """PowerShell writes it."""
+    """PowerShell writes a byte order mark."""
     content = b"\xef\xbb\xbf" + json.dumps(world.an_application()).encode()
     headers = {"Content-Type": "application/json"}
     await world.as_(Who.APPLICANT).post(
@@ -204,7 +204,8 @@ NOT_HTTP = {
 async def test_malformed_http_gets_400_and_closes_the_connection(
     server: Listening, name: str
 ) -> None:
-    """The server closes the connection, so that it cannot mistake a request body for a second request (request smuggling).
+    """The server closes the connection, so that it cannot mistake a request body for a second request (request
+    smuggling).
 
     The response is the web server's own plain text.
     """
@@ -231,7 +232,7 @@ UNUSUAL = {
 
 @pytest.mark.parametrize("name", UNUSUAL)
 async def test_what_follows_unusual_http_is_no_second_request(server: Listening, name: str) -> None:
-    """RFC 9112 lets a server understand these."""
+    """RFC 9112 allows a server to accept these requests."""
     reader, writer = await server.connect()
     writer.write(UNUSUAL[name])
     async with asyncio.timeout(10):
@@ -265,7 +266,7 @@ async def test_too_large_header_gets_431(
 
 
 async def test_body_is_not_read_if_a_token_is_required_and_missing(server: Listening) -> None:
-    """The response comes although the announced body never does."""
+    """The server responds even though the declared body is never sent."""
     announced = {"Content-Type": "application/json", "Content-Length": "900000"}
     answer = await server.send(as_bytes("POST", "/v1/applications", announced))
     assert answer is not None
@@ -317,7 +318,7 @@ async def test_a_body_can_take_long_if_it_does_not_arrive_too_slowly(
     lowest_speed: int,
     status: int,
 ) -> None:
-    """Twenty bytes take one second. They are no JSON."""
+    """The 20-byte body takes one second to send and is invalid JSON, so it gets 400 if it does not time out."""
     monkeypatch.setattr(bodies, "FIRST_SECONDS", 0.3)
     monkeypatch.setattr(bodies, "LOWEST_SPEED", lowest_speed)
     answer = await server.send(

@@ -22,7 +22,7 @@ PLACE = '"@"'
 
 
 def named(world: World, name: bytes | str, **changes: Any) -> bytes:
-    """An application as JSON. ``name`` is the raw JSON value of its Chinese name."""
+    """Build a membership application as JSON, with ``name`` as the raw JSON value of its Chinese legal name."""
     application = world.an_application(**changes)
     application["particulars"]["legal_name_zh"] = "@"
     text = name.encode() if isinstance(name, str) else name
@@ -52,7 +52,7 @@ NAMES: Mapping[str, tuple[bytes | str, int]] = {
     "900 nested lists": (
         "[" * 900 + "]" * 900,
         400,
-    ),  # refused before parsing, like any deep nesting
+    ),  # rejected before parsing, like any deep nesting
     "duplicate key": (f'{{"{CANARY}": 1, "{CANARY}": 2}}', 400),
     "invalid UTF-8": (b'"' + CANARY.encode() + b'\xff"', 400),
     "overlong UTF-8": (b'"\xc0\xaf"', 400),
@@ -81,14 +81,14 @@ async def test_invalid_value_is_refused(
 
 
 async def test_valid_value_is_accepted(world: World) -> None:
-    """Checks that the refusals in the other tests come from the bad value."""
+    """Control: shows that the errors in the other tests are caused by the invalid value."""
     answer = await submit(world, named(world, '"北京示例网络科技有限公司"'))
     assert answer.status_code == 201
     assert answer.json()["particulars"]["legal_name_zh"] == "北京示例网络科技有限公司"
 
 
 async def test_repeated_request_content_is_detected(log: pytest.LogCaptureFixture) -> None:
-    """Checks that ``assert_problem`` detects a response or log line that repeats the request."""
+    """Negative control: ``assert_problem`` must detect a response or log line that echoes the request."""
     log.set_level(logging.INFO, "gongyue.access")
     for text, line in ((CANARY, "request"), ("nothing", CANARY)):
         logging.getLogger("gongyue.access").info(line)

@@ -72,7 +72,7 @@ async def test_invalid_query_parameter_is_refused(
     ],
 )
 async def test_search_term_is_no_pattern_and_no_sql(world: World, term: str) -> None:
-    """Punctuation is ignored, and no name has the letters that are left."""
+    """Punctuation is ignored, and no member's name contains the remaining letters."""
     found = await world.as_(Who.PUBLIC).get("/v1/members", params={"q": term})
     assert found == {"items": [], "next_cursor": None, "total": 0}
 
@@ -142,7 +142,7 @@ async def test_path_outside_all_services_gets_404(
 
 
 async def test_csv_export_escapes_formulas(world: World) -> None:
-    """The API refuses such names. The export must escape them even if they are in the database."""
+    """The API rejects such names, but the export must still escape them if they are in the database."""
     number = await world.bulletin()
     names = ["=1+1", "+1", "-1", "@SUM(1)", "\t1", "\r1", '=A1,"x"']
     async with world.database("membership").begin() as tx:

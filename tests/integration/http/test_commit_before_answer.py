@@ -1,4 +1,6 @@
-"""The server sends a successful response only after the commit. A failed commit leads to an error and stores nothing."""
+"""The server sends a successful response only after the commit. A failed commit leads to an error and stores
+nothing.
+"""
 
 import ast
 import asyncio
@@ -28,7 +30,7 @@ ROOT = Path(__file__).parents[3]
 READ_BY_POST = {("cases", "read_oversight_answers")}  # POST keeps the code out of the URL
 ACTS = [operation for operation in REQUESTS if operation not in READS | ONCE]
 ONE_OF_EACH = {service: (service, name) for service, name in reversed(ACTS)}.values()
-"""One operation of each service. The same route class runs all of them."""
+"""One write operation per service. This is enough because all operations use the same route class."""
 
 FAULTS = {"P0001": 500, "53100": 503}  # SQLSTATE: any error; disk full
 
@@ -70,7 +72,7 @@ class Still(NamedTuple):
             await db.execute(text("INSERT INTO refusal VALUES (:errcode)"), {"errcode": errcode})
 
     async def content(self, service: str) -> Content:
-        """The number of rows of each table, and a digest of them."""
+        """Return the name, row count and content digest of each of the service's tables."""
         async with self.world.database(service).engine.connect() as db:
             tables = (await db.scalars(text(TABLES))).all()
             union = " UNION ALL ".join(map(CONTENT.format, tables))
@@ -102,7 +104,9 @@ async def still(postgres: TestPostgres) -> AsyncIterator[Still]:
 async def test_failed_commit_gets_an_error_and_stores_nothing(
     still: Still, operation: Operation
 ) -> None:
-    """The failure is not stored under the idempotency key: a retry with the same key succeeds when commits work again."""
+    """The failure is not stored under the idempotency key: a retry with the same key succeeds when commits work
+    again.
+    """
     service, request = operation[0], still.requests[operation]
     key = {"Idempotency-Key": operation[1]}
     before = await still.content(service)
@@ -127,7 +131,7 @@ async def test_failed_commit_gets_an_error_and_stores_nothing(
 async def test_response_that_ignores_a_failed_commit_is_detected(
     still: Still, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Checks that the tests detect code that ignores a failed commit."""
+    """Negative control: shows that the tests would detect code that ignores a failed commit."""
 
     commit = AsyncConnection.commit
 

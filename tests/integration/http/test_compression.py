@@ -33,7 +33,7 @@ async def test_the_etag_of_a_compressed_response_allows_a_change(world: World) -
 
 
 def compressing(configuration: str) -> str:
-    """A proxy that compresses itself, and makes ETags weak."""
+    """Change the gateway configuration so that the proxy compresses responses itself, which makes ETags weak."""
     own = 'Accept-Encoding "";\n gzip on; gzip_types *; gzip_proxied any; gzip_min_length 1'
     return configuration.replace("Accept-Encoding $accepted_encoding", own)
 
@@ -57,7 +57,7 @@ async def test_clients_can_change_things_through_a_proxy_that_compresses(world: 
 
 
 async def is_known(world: World, path: str, etag: str) -> bool:
-    """Whether the service answers 304 with this ETag to a client that has the response."""
+    """Check whether a conditional GET with this ETag returns 304 and the same ETag."""
     answer: httpx.Response = await world.as_(Who.PUBLIC).ask(
         "GET", path, headers={"If-None-Match": etag}
     )

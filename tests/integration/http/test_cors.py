@@ -1,4 +1,4 @@
-"""Web pages on other origins: everyone can read public resources, allowed ones can send tokens."""
+"""CORS: any origin can read public resources, and only allowed origins can send tokens."""
 
 import httpx
 import pytest
@@ -14,7 +14,7 @@ PORTAL = "https://portal.example"
 
 
 def preflight(origin: str, method: str, *headers: str) -> dict[str, str]:
-    """The headers with which a browser asks whether a page on ``origin`` can send a request."""
+    """Build the headers of a CORS preflight request from ``origin``."""
     return {
         "Origin": origin,
         "Access-Control-Request-Method": method,

@@ -1,4 +1,4 @@
-"""Connections to systems whose certificates come from the organisation's own authority (``GONGYUE_CA_FILE``)."""
+"""TLS connections to servers with certificates from the organization's own CA (``GONGYUE_CA_FILE``)."""
 
 import asyncio
 import json
@@ -25,7 +25,7 @@ EMAIL = b"To: b@unit.example\r\nMessage-ID: <1@office.example>\r\n\r\nx\r\n"
 
 @pytest.fixture
 def certificates(tmp_path: Path) -> tuple[ssl.SSLContext, SuiteSettings]:
-    """The context of a server on this machine, and settings with the authority that signed its certificate."""
+    """A TLS context for a local server, and settings that trust the CA that signed its certificate."""
     own = authority(tmp_path, datetime.now(UTC))  # noqa: TID251 - TLS checks the machine's clock
     file = tmp_path / "authority.pem"
     file.write_text(pem(own.certificate))
@@ -70,6 +70,6 @@ async def test_email_is_sent(certificates: tuple[ssl.SSLContext, SuiteSettings])
 
 
 def test_an_empty_file_adds_no_authority(tmp_path: Path) -> None:
-    """``docker-compose.yml`` mounts one if there is no setting."""
+    """``docker-compose.yml`` mounts an empty file if no CA file is configured."""
     (tmp_path / "empty.pem").touch()
     assert SuiteSettings(ca_file=str(tmp_path / "empty.pem")).tls().check_hostname

@@ -1,4 +1,4 @@
-"""Every answer reaches the caller, also one that comes before the request has arrived."""
+"""A response reaches the client even if it is sent before the request body has fully arrived."""
 
 import asyncio
 from collections.abc import Iterator
@@ -17,7 +17,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 
 def refusals(world: World) -> dict[int, tuple[str, dict[str, str]]]:
-    """Uploads that are refused before they are read: the path and headers by the status of the answer."""
+    """Return the path and headers of uploads that are rejected before their body is read, by expected status."""
     csv = {"Content-Type": "text/csv"}
     officer, stranger = world.headers(Who.REGISTRAR), world.headers(Who.STRANGER)
     return {
@@ -34,7 +34,7 @@ def refusals(world: World) -> dict[int, tuple[str, dict[str, str]]]:
 
 @pytest.fixture
 def one_request_a_minute(world: World) -> Iterator[None]:
-    """The limit of each caller in the amendments service."""
+    """Set the rate limit of the amendments service to one request per minute and caller."""
     state = world.apps["amendments"].state
     service = state.service
     suite = SUITE.model_copy(update={"requests_per_minute": 1})
@@ -48,7 +48,7 @@ def one_request_a_minute(world: World) -> Iterator[None]:
 async def test_a_refused_upload_gets_its_answer_through_the_gateway(
     world: World, megabytes: float, times: int
 ) -> None:
-    """The callers are threads, so that they send while the service answers."""
+    """The uploads run in threads, so that they are still sending while the service responds."""
     content, found = b"x" * int(megabytes * 1024 * 1024), {}
     async with gateway(world.host) as http:
 
@@ -57,14 +57,15 @@ async def test_a_refused_upload_gets_its_answer_through_the_gateway(
             return httpx.post(url, content=content, headers=headers, timeout=60).status_code
 
         for status, request in refusals(world).items():
-            await http.get("/v1/proposals", headers=world.headers(Who.SECRETARY))  # the one
+            # Uses up the rate limit.
+            await http.get("/v1/proposals", headers=world.headers(Who.SECRETARY))
             answers = [await asyncio.to_thread(upload, *request) for _ in range(times)]
             found[status] = set(answers)
     assert found == {status: {status} for status in found}
 
 
 async def test_a_connection_ends_after_the_request_and_not_after_the_answer(world: World) -> None:
-    """Otherwise the caller could lose the answer, also to a small request."""
+    """If the connection closed earlier, the client could lose the response, even to a small request."""
     headers = {"Connection": "close", "Content-Length": "3"}
     async with listening(world.host) as server:
         reader, writer = await server.connect()

@@ -1,4 +1,4 @@
-"""Faults of the form and of the domain come in one answer, each with its place."""
+"""Schema and domain validation errors are returned in one response, each with its location."""
 
 from typing import Any
 
@@ -17,7 +17,7 @@ PARTICULARS = {
 
 
 async def refused(world: World, who: Who, method: str, path: str, **request: Any) -> Any:
-    """The code of the answer, and the code at each of its places."""
+    """Send a request that must get 422. Return the problem's code, and the error code for each field or parameter."""
     problem = (await world.as_(who).ask(method, path, expect=422, **request)).json()
     assert all(error["message"] for error in problem["errors"])
     places = {e.get("parameter", e.get("pointer")): e["code"] for e in problem["errors"]}

@@ -1,4 +1,4 @@
-"""The figures for the board and the authority: each service counts what happened in a time."""
+"""Statistics for the board and the supervising authority: each service counts what happened in a period."""
 
 import csv
 import io
@@ -11,7 +11,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="session")
 
 
 async def figures(world: World, service: str, query: str = "") -> dict[str, int]:
-    """The counts of a service, as the authority reads them."""
+    """Return a service's statistics by name, requested as the supervising authority."""
     found = await world.as_(Who.AUTHORITY).get(f"/v1/{service}-figures{query}")
     return {one["name"]: one["count"] for one in found["figures"]}
 

@@ -1,4 +1,4 @@
-"""Clients that are generated from ``/openapi.json`` compile, read a list, vote, and understand a problem."""
+"""Clients generated from ``/openapi.json`` compile, read a list, cast a vote and parse an error response."""
 
 import asyncio
 import html
@@ -50,7 +50,10 @@ def typescript(folder: Path) -> Command:
 
 
 def python(folder: Path) -> Command:
-    """The generator has an environment of its own, so the client can use nothing of ours."""
+    """Generate a Python client and return the command that runs it.
+
+    The generator has its own virtual environment, so the client cannot rely on this project's packages.
+    """
     own = CACHE / PYTHON_GENERATOR.replace("==", "-")
     with alone_in(CACHE / "python"):
         if not (own / "bin/openapi-python-client").exists():
@@ -58,7 +61,7 @@ def python(folder: Path) -> Command:
             run(folder, uv, "venv", "--allow-existing", "--python", sys.executable, own)
             run(folder, uv, "pip", "install", "--python", own, PYTHON_GENERATOR)
     settings = json.loads(example(folder, "python-settings"))
-    settings["post_hooks"] = []  # they only format the code
+    settings["post_hooks"] = []  # the hooks only format the code
     (folder / "config.json").write_text(json.dumps(settings))
     generator, *options = example(folder, "generate-python").split()
     run(folder, own / "bin" / generator, *options, "--fail-on-warning")

@@ -13,13 +13,13 @@ from tests.support.world import World
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 OWN = ("date", "x-request-id", "transfer-encoding")
-"""Headers that differ between two equal requests, or say how a body is sent."""
+"""Headers to ignore, because they differ between identical requests or describe how the body is transferred."""
 
 
 async def seen(
     http: httpx.AsyncClient, method: str, path: str, headers: Mapping[str, str] = {}
 ) -> tuple[int, dict[str, str]]:
-    """The status and the headers of a response."""
+    """Send a request and return the response's status and comparable headers."""
     answer = await http.request(method, path, headers=headers)
     assert method != "HEAD" or not answer.content
     return answer.status_code, {k: v for k, v in answer.headers.items() if k not in OWN}

@@ -41,7 +41,7 @@ def titled(title: str) -> dict[str, Any]:
 
 
 async def drafts(world: World, title: str) -> list[str]:
-    """The ids of the drafts with this title."""
+    """Return the ids of the draft circulars with this title."""
     async with world.database("notifications").begin() as tx:
         statement = text("SELECT id FROM circulars WHERE content #>> '{title,zh}' = :title")
         return [row.id for row in await tx.rows(statement, title=title)]
@@ -64,7 +64,7 @@ async def test_fifty_concurrent_requests_with_one_key_create_one_draft(world: Wo
 
 
 async def test_fifty_concurrent_requests_without_a_key_create_fifty_drafts(world: World) -> None:
-    """Checks that the key prevents the duplicates in the other test."""
+    """Control test: shows that it is the key that prevents duplicates in the previous test."""
     secretary, body = world.as_(Who.SECRETARY), titled("五十份")
     await asyncio.gather(*(secretary.post("/v1/circulars", body, expect=201) for _ in range(50)))
     assert len(await drafts(world, "五十份")) == 50

@@ -1,4 +1,4 @@
-"""A large body is parsed off the event loop, and its errors are cut before they are built."""
+"""Large request bodies are parsed off the event loop, and validation errors are limited before they are built."""
 
 from dataclasses import replace
 

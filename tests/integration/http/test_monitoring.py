@@ -36,7 +36,7 @@ OF_PROMETHEUS = {"histogram_quantile", "resident_memory"}
 
 
 def expressions(value: Any) -> Iterator[str]:
-    """All values of `expr` in a file."""
+    """Yield every ``expr`` value in a parsed alert or dashboard file."""
     if isinstance(value, dict):
         for name, part in value.items():
             if name == "expr":
@@ -75,7 +75,7 @@ async def test_alerts_fire_if_somebody_must_act_and_only_then() -> None:
 
 
 async def test_metrics_say_that_the_database_is_down(postgres: TestPostgres) -> None:
-    """Prometheus would take a server error for a service that is down."""
+    """The metrics endpoint must not fail, because Prometheus would then report the service itself as down."""
     url = await asyncio.to_thread(postgres.new_database)
     database = Database(url, zone=ZONE)
     metrics = Metrics("cases", database)
@@ -107,7 +107,7 @@ async def test_metrics_compare_the_clocks_of_the_service_and_its_database(
 async def test_traces_follow_a_request_to_its_events_and_contain_no_ids(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """There is no trace of reports about the association itself."""
+    """Oversight reports (complaints about the association itself) are not traced at all."""
     monkeypatch.setattr(tracing, "_tracers", {})
     async with receiving(lambda _: Reply(200)) as server:
         provider = tracing.export_traces("test", server.url("v1/traces"))
@@ -117,7 +117,7 @@ async def test_traces_follow_a_request_to_its_events_and_contain_no_ids(
         await world.pass_time(timedelta(minutes=1))  # waits until all events are handled
         await asyncio.to_thread(
             provider.shutdown
-        )  # sends what it has, to the server in this thread
+        )  # flushes the spans to the server, which runs in this thread
         spans = [
             span
             for request in server.received

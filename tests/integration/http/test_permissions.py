@@ -1,6 +1,7 @@
-"""Checks every operation for every kind of caller against the table in ``authority``, and its response against the API document.
+"""Check each operation against the permission table in ``authority`` and against the OpenAPI document.
 
-Making the data takes most of the time, so all questions about an operation are asked of the same data.
+Every kind of caller is tested. Creating the test data takes most of the time, so all checks of an operation share the
+same data.
 """
 
 import re
@@ -29,15 +30,18 @@ REQUEST_ID = re.compile(rb',"request_id":"[^"]+"')
 OF_A_MEMBER = [
     operation
     for operation in REQUESTS
-    if row_of(operation)[Who.LEGAL] == 422  # it must name a member
+    if row_of(operation)[Who.LEGAL] == 422  # the request must specify a member
     and row_of(operation)[Who.LEFT] == 403
     and operation[0] != "cases"  # a unit that left can still act in its own matters
-    and operation[1] != "retract_withdrawal"  # and come back on the same day
+    and operation[1] != "retract_withdrawal"  # and can retract its withdrawal on the same day
 ]
 
 
 async def differences(world: World, operation: Operation, callers: Iterable[Who]) -> list[str]:
-    """The ``callers`` that get another status than the table says, as messages. Each success gets new data."""
+    """Return a message for each of the ``callers`` whose response status differs from the permission table.
+
+    Each request that is expected to change data gets fresh data.
+    """
     fresh, expected = REQUESTS[operation], row_of(operation)
     shared, found = await fresh(world), []
     for who in callers:
@@ -54,7 +58,7 @@ def described(answer: httpx.Response, who: Who, expected: int) -> str:
 
 
 def documented(world: World) -> set[Operation]:
-    """Every operation in the OpenAPI documents."""
+    """Return all operations in the OpenAPI documents."""
     return {
         (service, operation["operationId"].removesuffix(f"_of_{service}"))
         for service, app in world.apps.items()
@@ -70,7 +74,7 @@ async def test_every_operation_has_a_row_and_a_request(world: World) -> None:
 
 
 async def test_operation_ids_are_unique_over_all_services(world: World) -> None:
-    """So that clients can be generated from all documents together."""
+    """Unique ids allow generating one client from all documents together."""
     ids = [
         operation["operationId"]
         for app in world.apps.values()
@@ -99,7 +103,7 @@ async def documents(world: World) -> dict[str, Any]:
 async def test_callers_get_the_status_in_the_table_and_the_documented_response(
     world: World, documents: dict[str, Any], operation: Operation
 ) -> None:
-    """All refused callers, and one for each status of success."""
+    """Tests all callers that must be rejected, and one caller for each success status."""
     request, expected = await REQUESTS[operation](world), row_of(operation)
     await check_refused(world, operation, request)
     if operation in OF_A_MEMBER:
@@ -118,7 +122,10 @@ async def test_callers_get_the_status_in_the_table_and_the_documented_response(
 
 
 async def check_refused(world: World, operation: Operation, request: Request) -> None:
-    """A hidden resource gets the body and the headers of a missing one, so that nothing reveals that it exists."""
+    """Check that each unauthorized caller gets the error status in the permission table.
+
+    A hidden resource must return the same body and headers as a missing one, so that nothing reveals that it exists.
+    """
     refused = {who: status for who, status in row_of(operation).items() if status >= 400}
     absent = await missing(world, request) if 404 in refused.values() else ()
     for who, status in refused.items():
@@ -128,7 +135,7 @@ async def check_refused(world: World, operation: Operation, request: Request) ->
 
 
 async def missing(world: World, request: Request) -> tuple[Any, ...]:
-    """The response for a resource that does not exist, to the permitted caller, from whom nothing is hidden."""
+    """Return the response that an authorized caller gets for a resource that does not exist."""
     elsewhere, ids = ID.subn("f" * 32, request.path)
     if not ids:
         elsewhere = request.path.partition("?")[0] + "/nothing/here"
@@ -136,7 +143,7 @@ async def missing(world: World, request: Request) -> tuple[Any, ...]:
 
 
 async def check_left(world: World, operation: Operation, request: Request) -> None:
-    """The representative of a unit that left cannot act for it."""
+    """Check that the representative of a former member cannot act for that unit."""
     path = request.path.replace(request.own or world.own, world.left)
     answer = await world.send(
         Request(request.method, path, Who.LEFT, request.json, headers=request.headers)
@@ -148,7 +155,7 @@ async def check_left(world: World, operation: Operation, request: Request) -> No
 @pytest.mark.soak
 @pytest.mark.parametrize(
     "operation",
-    # A claim would give the stranger a mandate, which changes the responses to all later requests.
+    # A claim would give the unrelated caller a mandate, which changes the responses to all later requests.
     [operation for operation in REQUESTS if operation[1] != "claim_membership"],
     ids=".".join,
 )
@@ -170,8 +177,6 @@ async def test_mandate_of_another_unit_is_not_found_under_the_own_unit(world: Wo
 async def test_routes_without_access_control_are_detected(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Checks that the table test detects routes without access control."""
-
     async def let_in(_access: Access, _request: object, caller: Actor, _find: object) -> Actor:
         return caller
 
@@ -183,7 +188,7 @@ async def test_routes_without_access_control_are_detected(
 
 
 def comparable(answer: httpx.Response) -> tuple[Any, ...]:
-    """Status, headers and body of a response, except the request id, which unrecorded routes do not send."""
+    """Return a response's status, headers and body without the request id, which unrecorded routes do not send."""
     but = {"x-request-id", "content-length"}
     headers = {name: value for name, value in answer.headers.items() if name not in but}
     return answer.status_code, headers, REQUEST_ID.sub(b"", answer.content)

@@ -1,4 +1,4 @@
-"""Behind the gateway, requests name another host than the public one. No address in a response does."""
+"""Links and redirects use the public URL, although requests behind the gateway carry an internal host name."""
 
 import re
 from collections.abc import AsyncIterator, Mapping, Sequence
@@ -37,16 +37,16 @@ DOCUMENTS = (
     "/issuer/.well-known/openid-configuration",
 )
 NO_PAGES = {"/metrics", "/readyz", "/v1/log/1", "/issuer"}
-"""The first two are for operators, and each of the others is the beginning of several addresses."""
+"""Paths that the crawler skips. The first two are for operators, and the others are only URL prefixes."""
 
 OWN_RECEIVER = "http://127.0.0.1:3000/"
-"""The reader's own program, in the examples of ``/docs/webhooks``."""
+"""The URL of the sample webhook receiver in the examples of ``/docs/webhooks``."""
 
 SLASHES = ("/zh", "/zh/members/", "/en/convention/?since=1", "/docs/")
 
 
 def by_path(containers: Mapping[str, ASGIApp], hub: ASGIApp | None = None) -> ASGIApp:
-    """Sends each request to the container for its path."""
+    """Return an ASGI app that routes each request to a container by its first path segment."""
 
     async def app(scope: Scope, receive: Receive, send: Send) -> None:
         found = containers.get(scope["path"].split("/")[1], hub)
@@ -60,7 +60,7 @@ def by_path(containers: Mapping[str, ASGIApp], hub: ASGIApp | None = None) -> AS
 async def deployment(
     world: World, tmp_path_factory: pytest.TempPathFactory
 ) -> AsyncIterator[httpx.AsyncClient]:
-    """An HTTP client of the gateway in front of the services, the hub and the issuer."""
+    """An HTTP client for the gateway in front of the services, the hub and the issuer."""
     officers = {"officers": "li@association.example secretary", "issuer": OWN_ISSUER}
     suite = SUITE.model_copy(update=officers)
     services = [replace(app.state.service, suite=suite) for app in world.apps.values()]
@@ -80,22 +80,23 @@ async def deployment(
 
 
 class Reader:
-    """Follows links and redirects, once for each kind of object, which is ``*`` in ``seen``.
+    """A crawler that follows links and redirects, and visits each path pattern once.
 
-    ``faults``: links that lead nowhere, and responses that name a server inside.
+    ``seen`` holds the visited paths, with ids replaced by ``*``. ``errors`` lists broken links and responses that
+    reveal an internal server's address.
     """
 
     def __init__(self, http: httpx.AsyncClient, cookies: str, token: str | None) -> None:
         self._http = http
         self._headers = {"Cookie": cookies}
-        if token:  # spreadsheets have addresses of the API, which knows no cookies
+        if token:  # spreadsheet links point to the API, which does not accept cookies
             self._headers["Authorization"] = f"Bearer {token}"
         self.seen = {*NO_PAGES}
         self.errors: list[str] = []
         self._found_on: dict[str, str] = {}
 
     async def follow(self, paths: Sequence[str]) -> None:
-        """Read ``paths``, and all that they lead to."""
+        """Fetch ``paths`` and, recursively, all pages that they link to."""
         waiting = list(paths)
         while waiting:
             path = waiting.pop()
@@ -107,7 +108,10 @@ class Reader:
                 waiting += links
 
     def read(self, path: str, answer: httpx.Response) -> list[str]:
-        """The links in a response, without their queries, because these have no end."""
+        """Record any error in a response and return its internal links.
+
+        Query strings are removed from the links in the body, because their variations are endless.
+        """
         text = f"{answer.headers} {answer.text}".replace(OWN_RECEIVER, "")
         if answer.status_code == 404 or answer.is_server_error or "127.0.0.1:" in text:
             self.errors.append(f"{path}, on {self._found_on.get(path)}: {answer.status_code}")

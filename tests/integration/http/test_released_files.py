@@ -1,4 +1,4 @@
-"""The files that released commits read and wrote, and their metrics, are still the same for the programs that use them."""
+"""File formats and metrics stay backward compatible with released versions."""
 
 import csv
 import re
@@ -29,7 +29,7 @@ COLUMNS = sorted(
 async def test_a_csv_file_begins_with_the_released_columns(
     world: World, operation: str, columns: tuple[str, ...]
 ) -> None:
-    """New columns are at the end, for programs that count them."""
+    """New columns must come last, because programs may read columns by position."""
     service, _, name = operation.partition(".")
     request = await REQUESTS[service, name](world)
     reader = Who.REGISTRAR if request.by is Who.PUBLIC else request.by

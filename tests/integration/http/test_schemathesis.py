@@ -1,4 +1,4 @@
-"""Schemathesis: the response to any generated request is as the OpenAPI document describes it."""
+"""Schemathesis tests: the response to any generated request conforms to the OpenAPI document."""
 
 import asyncio
 import re
@@ -34,11 +34,14 @@ LEFT_OUT_OF = {
     "import_members": {"negative_data_rejection": "any text is valid CSV according to the schema"}
 }
 UNIX_TIME = re.compile(r"[-+]?[\d.]+(e[-+]?\d+)?")
-"""``changed_since`` also accepts a Unix time, which its schema does not say. That is released, so it must keep working."""
+"""Matches a Unix timestamp.
+
+``changed_since`` accepts one although its schema does not say so. That behavior is released, so it must keep working.
+"""
 
 
 class Running:
-    """The running services, for tests that are not coroutines. The event loop runs only during a request."""
+    """A synchronous wrapper around the running services. The event loop runs only during a request."""
 
     def __init__(self, runner: asyncio.Runner, world: World) -> None:
         self.runner = runner
@@ -54,7 +57,7 @@ class Running:
         return self.runner.run(self.world.http.request(**sent))
 
     def make(self, operation: Operation) -> Request:
-        """A valid request for an operation."""
+        """Build a valid request for an operation."""
         return self.runner.run(self._made(operation))
 
     async def _made(self, operation: Operation) -> Request:
@@ -95,12 +98,14 @@ def test_any_request_gets_a_documented_response(
         @given(st.one_of(there, nowhere), st.sampled_from([good.by] * len(CALLERS) + CALLERS))
         def check_response(case: Case[Any], who: Who) -> None:
             answer = running.send(case, who, good.own)
-            if answer.status_code != httpx.codes.REQUEST_ENTITY_TOO_LARGE:  # it was not read
+            # A 413 means that the body was not read.
+            if answer.status_code != httpx.codes.REQUEST_ENTITY_TOO_LARGE:
                 case.validate_response(answer, excluded_checks=left_out(name, answer.request.url))
 
         try:
             check_response()
-        except Unsatisfiable:  # without input, or with any bytes, no request is invalid
+        # No request is invalid if the operation takes no input or accepts any bytes.
+        except Unsatisfiable:
             assert mode is GenerationMode.NEGATIVE
             parameters_of_path = [p for p in described.iter_parameters() if p.location != "header"]
             bodies = [b for b in described.body if b.media_type != "application/octet-stream"]
@@ -108,7 +113,7 @@ def test_any_request_gets_a_documented_response(
 
 
 def parameters(template: str, path: str) -> dict[str, str]:
-    """The values in ``path`` for the names in braces in ``template``. The last one can have slashes."""
+    """Extract the path parameters of ``template`` from ``path``. The last value can contain slashes."""
     pattern = re.sub(r"\{(\w+)\}", r"(?P<\1>.+?)", template)
     matched = re.fullmatch(pattern, path.partition("?")[0])
     assert matched is not None
@@ -116,7 +121,7 @@ def parameters(template: str, path: str) -> dict[str, str]:
 
 
 def left_out(operation: str, url: httpx.URL) -> list[Any]:
-    """The built-in checks that do not apply to a request for an operation."""
+    """Return the built-in Schemathesis checks that do not apply to this request."""
     load_all_checks()
     names = {*LEFT_OUT, *LEFT_OUT_OF.get(operation, {})}
     if any(UNIX_TIME.fullmatch(value) for value in url.params.get_list("changed_since")):

@@ -1,4 +1,4 @@
-"""Every list of the API is also a spreadsheet, with all of its items."""
+"""Every list in the API can be exported as a spreadsheet that contains all of its items."""
 
 import csv
 import io
@@ -22,9 +22,9 @@ ALWAYS_WHOLE = {
     "list_events",
 }
 QUEUES = {"list_incoming_events", "list_outgoing_events"}
-"""Workers empty them between two requests, so only what stays must be in the files."""
+"""Lists that workers drain between requests. Only the items that remain must appear in the exports."""
 SEALED = "list_oversight_reports"
-"""Its spreadsheet has room for ten, so its test has a database of its own."""
+"""This list's export is limited to ten items, so it is tested separately with its own database."""
 
 LISTS = [
     operation

@@ -1,7 +1,7 @@
 """Routes that leave no trace.
 
-An unrecorded route (for Art. 24) writes no logs, metrics, request ids or idempotency keys. An uncounted route (for votes,
-Art. 27) stores its data, but neither logs nor metrics show the number of calls.
+An unrecorded route (for Art. 24) writes no logs, metrics, request ids or idempotency keys. An uncounted route (for
+votes, Art. 27) stores its data, but neither logs nor metrics show the number of calls.
 """
 
 import asyncio

@@ -1,4 +1,4 @@
-"""Every body reaches the services whole, whatever else the request says."""
+"""Request bodies reach the services intact, regardless of ``Upgrade``, ``Expect`` and chunked encoding."""
 
 import re
 
@@ -21,7 +21,7 @@ JAVA = {
     "Upgrade": "h2c",
     "User-Agent": "Java-http-client/17.0.17",
 }
-"""What Java's HttpClient adds to each request over plain HTTP. ``curl --http2`` does nearly the same."""
+"""The headers that Java's HttpClient adds to each plain HTTP request. ``curl --http2`` sends nearly the same."""
 
 LENGTH, CHUNKED = {"Content-Length": "4"}, {"Transfer-Encoding": "chunked"}
 CHUNKS = b"1\r\na\r\n3;note=x\r\nbcd\r\n0\r\nTrailer: x\r\n\r\n"
@@ -43,7 +43,7 @@ FORMS = {
 
 
 async def echo(scope: Scope, receive: Receive, send: Send) -> None:
-    """Returns the body of the request."""
+    """Respond with the request body."""
     body = await Request(scope, receive).body()
     await Response(body)(scope, receive, send)
 
@@ -63,7 +63,7 @@ async def test_a_body_arrives_whole_and_so_does_the_next_request(name: str) -> N
 
 
 async def test_every_route_gets_the_body_that_javas_client_sends(world: World) -> None:
-    """Also where it can be left out. There, a lost body would be no error, and would do something else."""
+    """Includes routes with an optional body, where a lost body would silently change the request's effect."""
     refused = {}
     token = {
         "Authorization": f"Bearer {world.bearer(Who.FULL)}",

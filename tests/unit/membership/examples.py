@@ -1,4 +1,4 @@
-"""Example persons, units and instants for the tests of membership's domain."""
+"""Sample people, units and timestamps for the membership domain tests."""
 
 from datetime import UTC, date, datetime, timedelta
 from zoneinfo import ZoneInfo
@@ -77,14 +77,14 @@ def application(
 
 
 def approved_application(*, entrusted: tuple[EntrustedMandate, ...] = ()) -> Application:
-    """An application that waits for a signature."""
+    """Build an approved application that has not been signed yet."""
     approved = application(entrusted=entrusted)
     approved.approve(REGISTRAR, NOW, TODAY)
     return approved
 
 
 def member(now: datetime = NOW) -> Member:
-    """A unit that has just acceded. ``CHAIR`` is its legal representative."""
+    """Build a member that has just joined, with ``CHAIR`` as its legal representative."""
     unit = Member("mem_1", IDENTIFIER)
     unit.accede("per_1", AccessionBasis.APPLICATION, moment(now), application_id="app_1")
     unit.claim("rep_chair", CHAIR, "张三", now)
@@ -105,11 +105,11 @@ def entrusting(
     valid_until: datetime | None = None,
     kind: MandateKind = MandateKind.ENTRUSTED,
 ) -> Appointment:
-    """An appointment. Its default scope is ``circulars``."""
+    """Build the appointment of a representative. The default scope is ``circulars``."""
     granted = frozenset(scopes or {Scope.CIRCULARS})
     return Appointment(kind, subject, "李四", granted, valid_from, valid_until)
 
 
 def cancellation(case_id: str = "cas_1", effective_at: datetime = NOW) -> Cancellation:
-    """A cancellation decided in a case."""
+    """Build a membership cancellation decided in a violation case."""
     return Cancellation(case_id, "cas_019f7d4067067b92b0c97126850cca89/12", effective_at, DECIDERS)

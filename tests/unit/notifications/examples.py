@@ -37,12 +37,12 @@ TO_NAMED = replace(
 
 
 def draft(content: Content = CONTENT) -> Circular:
-    """A new circular."""
+    """Return a draft circular."""
     return Circular("cir_1", content, created_at=NOW - HOUR, updated_at=NOW - HOUR)
 
 
 def scheduled(content: Content = CONTENT) -> Circular:
-    """A circular that is scheduled for issue in an hour."""
+    """Return a circular that is scheduled for issue in an hour."""
     circular = draft(content)
     circular.schedule(NOW + HOUR, SECRETARY, NOW)
     return circular
@@ -62,14 +62,14 @@ def issue(circular: Circular, roster: RosterAtIssue = ROSTER, number: Number = N
 
 
 def issued(content: Content = CONTENT) -> Circular:
-    """A circular that has been issued."""
+    """Return an issued circular."""
     circular = draft(content)
     issue(circular)
     return circular
 
 
 def discarded() -> Circular:
-    """A discarded draft."""
+    """Return a discarded draft circular."""
     circular = draft()
     circular.discard(NOW)
     return circular

@@ -1,4 +1,4 @@
-"""What is logged of exceptions."""
+"""Logging of exceptions."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Origins in settings are compared as browsers send them."""
+"""Configured origins are normalized to the form that browsers send."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Settings that production refuses."""
+"""Validation of settings in production."""
 
 from typing import Any
 
@@ -27,7 +27,7 @@ def test_production_accepts_closed_settings() -> None:
 
 
 def test_sign_in_needs_no_broker(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("GONGYUE_BROKER_URL", "")  # as docker-compose.yml gives it to the issuer
+    monkeypatch.setenv("GONGYUE_BROKER_URL", "")  # as docker-compose.yml sets it for the issuer
     settings = SuiteSettings(**{name: CLOSED[name] for name in CLOSED if name != "broker_url"})
     with pytest.raises(ValueError, match="GONGYUE_BROKER_URL is needed"):
         settings.broker()

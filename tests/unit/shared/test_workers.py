@@ -1,4 +1,4 @@
-"""When a background part counts as failing, and how long it waits between its attempts."""
+"""Health status and retry backoff of background workers."""
 
 from collections import Counter
 
@@ -6,7 +6,7 @@ from shared.workers import Failures
 
 
 class Part:
-    """A part that fails at once at each attempt, on a clock that only it moves."""
+    """A fake worker whose every attempt fails immediately. It advances its own clock by each retry delay."""
 
     def __init__(self) -> None:
         self.now = 1000.0

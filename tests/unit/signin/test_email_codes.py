@@ -21,7 +21,7 @@ LI = "li@unit.example"
 
 
 class Clock:
-    """A clock that tests move."""
+    """A fake clock."""
 
     def __init__(self) -> None:
         self.now = 1_800_000_000.0
@@ -31,7 +31,7 @@ class Clock:
 
 
 def another(code: str) -> str:
-    """A wrong code."""
+    """Return a code that differs from ``code``."""
     return f"{(int(code) + 1) % 10**8:08}"
 
 
@@ -80,7 +80,7 @@ def test_a_code_is_worth_nothing_in_another_browser() -> None:
 
 
 def ask(codes: Codes, address: str = LI, former: str = "") -> tuple[str, str]:
-    """Send a code. Returns the id of the attempt and the code."""
+    """Issue a code and count it against the rate limits. Return the sign-in attempt's id and the code."""
     id, code = codes.issue(address, former)
     assert codes.count(id)
     return id, code

@@ -1,4 +1,4 @@
-"""What the provider keeps about the authenticator apps of officers."""
+"""2FA for officers: authenticator apps, printed recovery codes, and reset codes issued by a colleague."""
 
 from contextlib import suppress
 from pathlib import Path
@@ -18,7 +18,7 @@ ID = "the id of an attempt"
 
 
 class Clock:
-    """A clock that tests move."""
+    """A fake clock."""
 
     def __init__(self) -> None:
         self.now = 1_800_000_000.0
@@ -32,7 +32,7 @@ def apps_of(key_file: Path | None, clock: Clock) -> Apps:
 
 
 def asked(key_file: Path | None, clock: Clock) -> SecondFactor:
-    """Li has just typed the code from the e-mail."""
+    """Return a ``SecondFactor`` with a pending challenge for Li, who has just entered the e-mail code."""
     factor = SecondFactor(apps_of(key_file, clock), "a.example")
     factor.ask(ID, OFFICER)
     return factor
@@ -80,7 +80,7 @@ def test_a_damaged_file_lets_nobody_in_and_the_error_says_what_to_do(tmp_path: P
 
 
 class Li:
-    """An officer with an app and printed codes, who has just typed the code from the e-mail."""
+    """An officer with an authenticator app and recovery codes, who has just entered the e-mail code."""
 
     def __init__(self, folder: Path) -> None:
         self.clock = Clock()
@@ -102,7 +102,7 @@ class Li:
         return self.apps.give_code(OFFICER, app)
 
     def is_refused(self, typed: str, *, is_by_paper: bool = False) -> bool:
-        """In an attempt of its own."""
+        """Start a new sign-in attempt and check whether the code ``typed`` is rejected."""
         self.factor.ask(ID, OFFICER, is_by_paper=is_by_paper)
         with suppress(WrongNumber):
             self.factor.redeem(ID, typed)

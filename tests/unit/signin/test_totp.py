@@ -1,4 +1,4 @@
-"""The numbers of authenticator apps."""
+"""Verification of TOTP codes from authenticator apps."""
 
 import pytest
 from pyotp import TOTP

@@ -1,4 +1,8 @@
-"""A published result ends imports. A meeting is then entered on the pages, and members object until a day off is over."""
+"""Once a case result is published, the convention can no longer be imported.
+
+An amendment adopted at a meeting is then recorded in the portal instead. The members' objection period is extended past
+a non-working day.
+"""
 
 from datetime import date
 from typing import Any

@@ -1,4 +1,4 @@
-"""The secret address of a draft does not outlive a mandate."""
+"""A representative loses access to the secret URL of a draft proposal after their mandate ends."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""House rules change with any text of the convention, and without one the page leads to its import."""
+"""House rules can be changed with any convention text. If there is no text yet, the page links to the import."""
 
 import pytest
 

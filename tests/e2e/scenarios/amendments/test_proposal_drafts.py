@@ -1,4 +1,6 @@
-"""A proposal on the pages, from its first words to its withdrawal, as a browser without scripts sends the forms."""
+"""Amendment proposals in the portal, from drafting to withdrawal, with forms submitted as by a browser without
+JavaScript.
+"""
 
 import asyncio
 from datetime import date, timedelta
@@ -22,7 +24,7 @@ WORDS = {"title.zh": "修改公约", "reasons.zh": "更为清楚。"}
 
 
 class Form(HTMLParser):
-    """The one form of a page. ``fields``: what a browser would send."""
+    """The only form on a page. ``fields`` holds the values that a browser would submit."""
 
     def __init__(self, reader: Reader, path: str, html: str) -> None:
         super().__init__()
@@ -49,12 +51,12 @@ class Form(HTMLParser):
         return await self.reader.send(self.path, **fields)
 
     async def then(self, **typed: str) -> "Form":
-        """The form after one of its buttons for rows."""
+        """Press a button that adds or removes a row, and return the updated form."""
         answer = await self.send({"more": "pick", **typed})
         return Form(self.reader, self.path, main_of(answer))
 
     async def save(self, typed: dict[str, str]) -> Any:
-        """The draft or the proposal that the form leads to."""
+        """Submit the form and return the resulting draft or proposal from the API."""
         answer = await self.send(typed)
         assert answer.status_code == 303, Markup(main_of(answer)).striptags()[:500]
         return await self.reader.api.get(answer.headers["location"].replace("/en/", "/v1/"))
@@ -79,7 +81,7 @@ def changing(draft: Any) -> str:
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
 async def scenario(suite: Suite) -> Scenario:
-    """So many members that a proposal needs three supporters."""
+    """An association large enough that a proposal needs three supporters."""
     async with association(suite, 21) as made:
         return made
 

@@ -1,4 +1,7 @@
-"""An association of another industry enters its short text on the pages, and then meets no article of the reference convention."""
+"""An association of another industry imports its own short convention in the portal.
+
+Afterwards, no page cites an article of the reference convention.
+"""
 
 import re
 from collections.abc import AsyncIterator
@@ -30,7 +33,7 @@ CITED = re.compile(r"(?:Art\.|Article) ?\d+|第[一二三四五六七八九十\d
 
 
 def fields_in(html: str) -> dict[str, str]:
-    """What a browser would send of a form, without its buttons."""
+    """Return the form fields that a browser would submit, except the buttons."""
     found = dict(re.findall(r'<input(?![^>]*checkbox)[^>]*name="(.*?)"[^>]*value="(.*?)"', html))
     found |= dict(re.findall(r'<textarea[^>]*name="(.*?)".*?>(.*?)</textarea>', html, re.S))
     for name, options in re.findall(r'<select[^>]*name="(.*?)"(.*?)</select>', html, re.S):
@@ -50,7 +53,7 @@ async def checked(secretary: Reader, text: str, form: dict[str, str] | None = No
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
 async def suite(postgres: TestPostgres) -> AsyncIterator[Suite]:
-    """The text states two rules."""
+    """A suite with an imported convention whose text states two rules."""
     async with embedded(postgres) as suite:
         secretary = Reader(suite, "s", Role.SECRETARY)
         form = fields_in(await checked(secretary, TEXT))

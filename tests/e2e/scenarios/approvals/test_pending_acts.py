@@ -1,4 +1,6 @@
-"""An act waits for a second officer. Mostly, the act is to name a person from outside for one case."""
+"""Requests that need a second officer's approval. Most tests request the appointment of an external person for one
+case.
+"""
 
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
@@ -42,7 +44,9 @@ def second(suite: Suite) -> Reader:
 
 @pytest_asyncio.fixture(loop_scope="module")
 async def employ(suite: Suite, postgres: TestPostgres) -> AsyncIterator[Employ]:
-    """Gives a person roles, or none, as the setting does when people sign in by e-mail."""
+    """A function that sets or clears a person's officer roles, as the setting ``GONGYUE_OFFICERS`` does with e-mail
+    sign-in.
+    """
     database = Database(postgres.server.url("membership", "membership"), zone=ZONE)
 
     async def give(sub: str, *roles: str) -> None:

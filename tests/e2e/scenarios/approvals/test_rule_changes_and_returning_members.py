@@ -1,4 +1,7 @@
-"""No officer changes rules, replaces the text or brings back a unit alone. Who acts for a unit is not the second one in its affairs."""
+"""Changing rules, replacing the convention text and readmitting a unit need two officers.
+
+An officer who represents a unit cannot approve requests that concern that unit.
+"""
 
 from datetime import date, timedelta
 from typing import Any
@@ -33,7 +36,7 @@ async def rule(scenario: Scenario, key: str) -> Any:
 
 
 async def heard(reader: Caller, kind: str, count: int, about: str = "") -> list[str]:
-    """The English titles and texts of the latest notices of a kind, the oldest first, once there are ``count``."""
+    """Wait for ``count`` notices of a kind, and return their English titles and bodies, oldest first."""
 
     async def found() -> list[Any]:
         notices = await reader.pages("/v1/inbox")

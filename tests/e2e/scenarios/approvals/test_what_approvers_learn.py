@@ -1,4 +1,4 @@
-"""An approver learns that an act waits, what it is about, and that its author has gone."""
+"""An approver is notified of a pending request, can read its subject, and sees whether its author was dismissed."""
 
 from collections.abc import AsyncIterator
 from functools import partial
@@ -96,7 +96,7 @@ async def dismiss(office: Office, account: str) -> None:
     waits = sent.headers["location"].removeprefix("/en")
     await office.second.done(waits, f"POST {waits[1:]}/agreement")
     await office.suite.advance(1)
-    await office.second.html(page_of(officer))  # this page reads the officers again at once
+    await office.second.html(page_of(officer))  # this page reloads the officers immediately
 
 
 async def test_the_authority_gets_email_about_acts_that_only_it_can_approve(office: Office) -> None:

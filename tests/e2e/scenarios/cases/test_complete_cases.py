@@ -25,7 +25,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
     params=["embedded", pytest.param("separate", marks=[pytest.mark.rabbit, pytest.mark.soak])],
 )
 async def suite(request: pytest.FixtureRequest, postgres: TestPostgres) -> AsyncIterator[Suite]:
-    """One suite in each topology for all three stories."""
+    """One suite per deployment topology, shared by all three scenarios."""
     running = (
         embedded(postgres)
         if request.param == "embedded"
@@ -37,7 +37,7 @@ async def suite(request: pytest.FixtureRequest, postgres: TestPostgres) -> Async
 
 
 async def notices(scenario: Scenario, place: int, count: int) -> list[dict[str, Any]]:
-    """Wait until the unit has ``count`` notices about cases. Returns them."""
+    """Wait until the unit with index ``place`` has ``count`` notices about cases, and return them."""
 
     async def arrived() -> list[dict[str, Any]] | None:
         found = await scenario.inbox(place)

@@ -16,7 +16,7 @@ A, B, C, D, E = range(5)
 
 
 async def seen_by(scenario: Scenario, officer: int) -> list[Any]:
-    """The responses of all case lists to an officer, with and without filters."""
+    """Return the responses that an officer gets from all case lists, with and without filters."""
     caller = scenario.officer(officer)
     return [
         await caller.get(f"/v1/{kind}{query}")

@@ -45,7 +45,7 @@ async def test_a_measure_needs_all_three_conditions(suite: Suite, missing: str) 
 
 
 async def test_a_cancellation_needs_the_full_hearing_term_and_can_be_annulled(suite: Suite) -> None:
-    """Art. 23. Another officer decides on the reconsideration. The annulment restores the same membership."""
+    """A different officer decides the reconsideration, and the annulment restores the original membership (Art. 23)."""
     async with association(suite) as scenario:
         case, unit = await scenario.case(D), scenario.units[D]
         await scenario.investigated(case)
@@ -117,7 +117,9 @@ async def test_a_reconsideration_cannot_be_late_or_increase_the_measure(suite: S
 
 
 async def test_a_report_joins_only_a_case_against_the_same_unit(suite: Suite) -> None:
-    """The unit that reported first is part of the file too, but the case is not about it (Art. 22)."""
+    """The first reporter is linked to the case's file but is not its respondent, so a report against it cannot join
+    (Art. 22).
+    """
     async with association(suite) as scenario:
         first, against_reporter = await scenario.report(A, C), await scenario.report(B, A)
         officer = scenario.officer(3)
@@ -136,7 +138,7 @@ async def test_a_report_joins_only_a_case_against_the_same_unit(suite: Suite) ->
 
 
 async def test_a_decision_is_announced_as_a_decision(suite: Suite) -> None:
-    """Only the text names the measure, because e-mail and groups get the title."""
+    """Only the body names the measure, because the title is also sent by e-mail and to group chats."""
     async with association(suite) as scenario:
         await scenario.decided(await scenario.case(C), "circular")
 

@@ -14,7 +14,7 @@ A, B, C = range(3)
 
 
 async def in_mediation(scenario: Scenario, *others: int) -> dict[str, object]:
-    """A dispute between A and ``others``, in mediation."""
+    """File a dispute between unit A and ``others``, move it to mediation and return it."""
     dispute = await scenario.dispute(A, *others)
     for place in (A, *others):
         dispute = await scenario.do(scenario.unit(place), dispute, "mediation-consent")

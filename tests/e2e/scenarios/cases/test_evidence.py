@@ -1,4 +1,4 @@
-"""Documents, inspections, and the convention's version that applies to a conduct (Art. 19, 21, 22)."""
+"""Evidence documents, inspections, and which version of the convention applies to an allegation (Art. 19, 21, 22)."""
 
 import hashlib
 from typing import Any
@@ -18,12 +18,11 @@ A, B, C, D, E = range(5)
 
 
 async def uploaded(caller: Caller, content: bytes = b"%PDF-1.7 ...", query: str = "") -> Any:
-    """Upload a document."""
     return await caller.post(f"/v1/documents{query}", content=content, expect=201)
 
 
 def shown(document: dict[str, Any], title: str = "证据一 Exhibit 1") -> list[dict[str, Any]]:
-    """The field ``documents`` of a request that shows this document."""
+    """Build the ``documents`` field of a request that attaches this document."""
     return [{"id": document["id"], "title": title}]
 
 

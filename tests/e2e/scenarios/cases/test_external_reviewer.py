@@ -1,4 +1,7 @@
-"""A small office has nobody left for a review, so two officers name a council member. Its calendars are never empty."""
+"""Review of a case by a council member, whom two officers appoint when a small office has no eligible officer left.
+
+Also checks that a calendar feed is never empty.
+"""
 
 import pytest
 from icalendar import Calendar

@@ -1,4 +1,4 @@
-"""The buyer of a respondent, and cancellations that wait or overlap (Art. 22, 23, 28)."""
+"""Cases whose respondent merges into another unit, and deferred or overlapping cancellations (Art. 22, 23, 28)."""
 
 import re
 from datetime import date, timedelta
@@ -23,7 +23,7 @@ ANNULLED: dict[str, Any] = {"outcome": "annulled", "cancellation": "never_ceased
 
 
 async def merged(scenario: Scenario, case: Matter, unit: int, buyer: int) -> Matter:
-    """Merge a respondent. Returns the ending."""
+    """Merge ``unit`` into ``buyer``, wait until the buyer is the case's respondent, and return the termination."""
     registrar = scenario.holder(Role.REGISTRAR)
     member = await registrar.get(f"/v1/members/{scenario.units[unit]}")
     await registrar.act(

@@ -1,4 +1,4 @@
-"""Findings are decided, reviewed, corrected and published one by one (Art. 22, 23)."""
+"""Changing individual findings of a case by decision, reconsideration or reopening (Art. 22, 23)."""
 
 from datetime import date, timedelta
 from typing import Any
@@ -21,7 +21,7 @@ CHANGED = {**STATEMENT, "outcome": "replaced"}
 
 
 async def published(scenario: Any, case: Any) -> Any:
-    """Publish the reasons of the ruling. Returns the result as a member reads it."""
+    """Publish the ruling and return the result as a member sees it."""
     await scenario.do(scenario.officer(3), case, "publication", text={"zh": STATEMENT["text"]})
     return (await scenario.unit(A).get("/v1/case-results"))["items"][0]
 

@@ -1,4 +1,4 @@
-"""Customers, the authority and those who write letters are asked and get an answer, like members (Art. 22)."""
+"""Reports from customers, from the authority and by post: follow-up questions and the final answer (Art. 22)."""
 
 import re
 from typing import Any
@@ -31,7 +31,7 @@ async def case_of(scenario: Scenario, report: dict[str, Any]) -> dict[str, Any]:
 
 
 async def posted(officer: Reader, page: str) -> str:
-    """Find the one letter that waits from the home page, print it and post it. Returns its words."""
+    """Open the report's only unsent letter, mark it as posted, and return its text."""
     assert TO_PRINT in await officer.text("/")
     letter = re.findall(rf"{page}/letters/\d+", await officer.html(page))[-1]
     words = await officer.text(letter)
@@ -56,7 +56,8 @@ async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(suite
         await officer.done(page, f"{act}/sender", name=NAME, postal_address=f"北京市\n{STREET}")
         receipt = await posted(officer, page)
         assert all(words in receipt for words in (NAME, STREET, "We decide by"))
-        assert page in await officer.html("/")  # nobody has decided
+        # The report is still on the home page because it is undecided.
+        assert page in await officer.html("/")
 
         asked = f"{NAME}女士，是哪一天？"
         await officer.upload(page, f"{act}/question", b"%PDF-1.7", "documents", text=asked)

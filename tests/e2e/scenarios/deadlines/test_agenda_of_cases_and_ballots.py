@@ -1,4 +1,4 @@
-"""The agenda is true: what it lists for the next 90 days is exactly what happens if nobody acts."""
+"""The 90-day agendas of cases and ballots list exactly what happens automatically if no user acts."""
 
 import re
 from datetime import UTC, datetime, timedelta
@@ -15,11 +15,11 @@ from tests.support.topologies import Suite
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 A, B, C, D, E = range(5)
-MEMBERS = 12  # one of them cannot call a ballot alone
-LATE = timedelta(seconds=30)  # how long the timers and the events of a slow machine take
+MEMBERS = 12  # Enough members that a single one cannot call a ballot.
+LATE = timedelta(seconds=30)  # Tolerance for the delay of timers and events on a slow machine.
 
 Act = tuple[str, str, datetime]
-"""The path of the object, what happened to it, and when."""
+"""An automatic action: the resource's path, the action's name and its time."""
 
 OF_NOTICES = {
     "opened": "opening",
@@ -47,10 +47,7 @@ async def test_the_next_90_days_are_as_listed_if_nobody_acts(suite: Suite) -> No
 
 
 async def begin_everything(scenario: Scenario) -> list[dict[str, Any]]:
-    """One matter in each stage that has a deadline, and a proposal in each stage of a ballot.
-
-    Returns the matters.
-    """
+    """Create a matter in each stage that has a deadline and a proposal in each ballot stage. Return the matters."""
     secretary, decider = scenario.holder(Role.SECRETARY), scenario.officer(2)
     adopted = await propose(scenario, secretary, "art_5")
     await scenario.days(16)
@@ -79,7 +76,7 @@ async def begin_everything(scenario: Scenario) -> list[dict[str, Any]]:
 
 
 async def propose(scenario: Scenario, caller: Caller, provision: str) -> str:
-    """The path of a new proposal."""
+    """Create a proposal and return its path."""
     base = (await caller.get("/v1/convention"))["version"]["version"]
     draft = {
         "base_version": base,
@@ -91,7 +88,7 @@ async def propose(scenario: Scenario, caller: Caller, provision: str) -> str:
 
 
 async def listed_for(readers: list[Caller]) -> tuple[datetime, set[Act]]:
-    """The end of the agendas, and everything that at least one of ``readers`` sees on its own."""
+    """Return the end of the agenda period and the automatic actions on the agenda of any of ``readers``."""
     until, listed = datetime.max.replace(tzinfo=UTC), set[Act]()
     for reader in readers:
         for service in ("cases", "amendments"):
@@ -104,7 +101,7 @@ async def listed_for(readers: list[Caller]) -> tuple[datetime, set[Act]]:
                 path = re.sub(r".*/v1/", "", due["url"])
                 acts = [(due["then"] or "overdue", due["ends_at"])]
                 if due["rule"] in ("violation.objection_term", "violation.reconsideration_term"):
-                    acts = []  # nothing happens: only the chance to act is over
+                    acts = []  # These deadlines expire without any automatic action.
                 acts += [("reminder", at) for at in due["reminders"]]
                 listed |= {(path, what, datetime.fromisoformat(at)) for what, at in acts}
     return until, {act for act in listed if act[2] <= until}
@@ -113,7 +110,7 @@ async def listed_for(readers: list[Caller]) -> tuple[datetime, set[Act]]:
 async def entries_of(
     scenario: Scenario, matters: list[dict[str, Any]], began: datetime
 ) -> set[Act]:
-    """The docket entries that the service itself has made since ``began``."""
+    """Return the docket entries that the service has created automatically since ``began``."""
     found = set[Act]()
     for matter in matters:
         for caller in (scenario.officer(1), *map(scenario.unit, (A, B, C, D, E))):
@@ -126,7 +123,7 @@ async def entries_of(
 
 
 async def notices_of(scenario: Scenario, began: datetime) -> set[Act]:
-    """What the members and the secretary were told about proposals since ``began``."""
+    """Return the proposal actions that a member or the secretary has been notified of since ``began``."""
     found = set[Act]()
     for reader in (scenario.unit(A), scenario.holder(Role.SECRETARY)):
         for notice in (await reader.get("/v1/inbox?limit=200"))["items"]:
@@ -139,10 +136,10 @@ async def notices_of(scenario: Scenario, began: datetime) -> set[Act]:
 
 
 def unmatched(acts: set[Act], others: set[Act]) -> set[Act]:
-    """Those of ``acts`` without one of ``others`` at the same time."""
+    """Return the items of ``acts`` that have no match in ``others``."""
     return {a for a in acts if not any(same(a, b) for b in others)}
 
 
 def same(a: Act, b: Act) -> bool:
-    """True for the same act. Timers and events take some seconds."""
+    """Check whether two actions match, allowing for the delay of timers and events."""
     return a[:2] == b[:2] and abs(a[2] - b[2]) < LATE

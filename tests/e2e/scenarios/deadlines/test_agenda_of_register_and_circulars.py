@@ -1,4 +1,4 @@
-"""The agendas of the register and of circulars are true, too: what they list happens if nobody acts, and nothing else."""
+"""The 90-day agendas of the register and of circulars list exactly what happens automatically if no user acts."""
 
 import re
 from datetime import UTC, datetime, timedelta
@@ -54,7 +54,7 @@ async def now_of(scenario: Scenario) -> datetime:
 
 
 async def begin_everything(scenario: Scenario) -> tuple[list[Any], list[Any]]:
-    """Everything that the two services do by themselves one day. Returns the applications and the circulars."""
+    """Set up every kind of automatic action in the two services. Return the applications and the circulars."""
     registrar, secretary = scenario.holder(Role.REGISTRAR), scenario.holder(Role.SECRETARY)
     today = (await now_of(scenario)).date()
     applications = []
@@ -97,7 +97,7 @@ async def begin_everything(scenario: Scenario) -> tuple[list[Any], list[Any]]:
 
 
 async def listed_for(readers: list[Caller]) -> tuple[datetime, set[Act]]:
-    """The end of the agendas, and everything that at least one of ``readers`` sees on its own."""
+    """Return the end of the agenda period and the automatic actions on the agenda of any of ``readers``."""
     until, listed = datetime.max.replace(tzinfo=UTC), set[Act]()
     for reader in readers:
         for agenda in AGENDAS:
@@ -116,7 +116,7 @@ async def listed_for(readers: list[Caller]) -> tuple[datetime, set[Act]]:
 
 
 async def changes_of(scenario: Scenario, applications: list[Any], circulars: list[Any]) -> set[Act]:
-    """When the objects of the story were changed last, which nobody but the services has done."""
+    """Return the last change to each of the scenario's resources. All of these changes were automatic."""
     registrar, secretary = scenario.holder(Role.REGISTRAR), scenario.holder(Role.SECRETARY)
     found = set[Act]()
     for application in applications:
@@ -143,7 +143,7 @@ async def changes_of(scenario: Scenario, applications: list[Any], circulars: lis
 
 
 async def reminders_of(scenario: Scenario, began: datetime) -> set[Act]:
-    """The reminders to acknowledge that a unit got."""
+    """Return the acknowledgement reminders that one unit has received since ``began``."""
     found = set[Act]()
     for notice in (await scenario.unit(STAYS).get("/v1/inbox?limit=200"))["items"]:
         at = datetime.fromisoformat(notice["issued_at"])

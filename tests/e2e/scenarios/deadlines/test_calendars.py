@@ -1,4 +1,4 @@
-"""A calendar program reads the agenda of all services at one secret address."""
+"""The iCalendar feed, which serves the agendas of all services at one secret URL."""
 
 from datetime import date, timedelta
 

@@ -1,4 +1,4 @@
-"""Days off are entered on a page, and running last days move in all services."""
+"""Recording public holidays, which postpones running deadlines in all services."""
 
 from datetime import date, timedelta
 from typing import Any
@@ -42,7 +42,7 @@ async def enter(scenario: Scenario, **body: Any) -> None:
 
 
 async def last_days(readers: list[Caller]) -> dict[tuple[str, str], date]:
-    """The running terms that at least one of ``readers`` sees, by their rule and object."""
+    """Return the running deadlines that any of ``readers`` sees, keyed by rule and resource URL."""
     found = {}
     for reader in readers:
         for service in SERVICES:
@@ -54,10 +54,11 @@ async def last_days(readers: list[Caller]) -> dict[tuple[str, str], date]:
 
 
 async def begin_terms(scenario: Scenario) -> str:
-    """A term of each kind. Returns the path of an open ballot."""
+    """Start a deadline of each kind and return the path of an open ballot."""
     secretary, registrar = scenario.holder(Role.SECRETARY), scenario.holder(Role.REGISTRAR)
     ballot = f"/v1/{await propose(scenario, secretary, 'art_5')}"
-    await scenario.days(26)  # its notice can end after the longest holiday
+    # Long enough for the ballot's notice period to end even after the longest holiday.
+    await scenario.days(26)
     await propose(scenario, scenario.unit(A), "art_8")
     await scenario.dispute(A, B)
     await scenario.report(A, B)
@@ -161,7 +162,8 @@ async def test_running_last_days_move_everywhere_when_two_agree_and_never_back(
             await hears(scenario.unit(place), kind, str(day))
         assert len(await heard(scenario.unit(B), "amendments.days_off.", 1)) == 1
 
-        await secretary.post("/v1/days-off", days)  # a second time, nothing changes or waits
+        # Submitting the same dates again changes nothing and needs no approval.
+        await secretary.post("/v1/days-off", days)
         await enter(scenario, year=days["year"], days_taken_back=days["days_off"])
         today = date.fromisoformat((await secretary.get("/v1/days-off"))["today"])
         await scenario.days((before_of(before, "ending.objection_term") - today).days + 1)

@@ -1,4 +1,4 @@
-"""What a portal asks first, and what a unit's system may read."""
+"""The lookups that a portal needs (``/v1/me``, members by id, sectors), and read access for a unit's machine client."""
 
 from collections.abc import AsyncIterator
 from typing import Any
@@ -149,7 +149,8 @@ async def test_a_system_reads_while_it_is_allowed_to_and_never_acts(scenario: Sc
     for caller, status in ((system, 403), (scenario.as_("system"), 403), (for_another, 404)):
         await caller.ask("PUT", f"{ballot}/vote", {"choice": "for"}, expect=status)
     await system.get("/v1/proposal-drafts", expect=404)
-    for path in ("/v1/reports", "/v1/documents"):  # without the header, not as a private person
+    # Omitting the member header does not let the client act as a private person.
+    for path in ("/v1/reports", "/v1/documents"):
         refused = await scenario.as_("system").ask("POST", path, {}, expect=403)
         assert refused.json()["code"] == "no_mandate"
 

@@ -1,4 +1,4 @@
-"""The office's own member list goes in as it is, and comes out whole."""
+"""Importing the office's own member spreadsheet unchanged, and exporting it again without losing data."""
 
 import io
 import itertools
@@ -23,7 +23,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 Row = dict[str, Any]
 NUMBERS = itertools.count(1)
 HEADINGS = {"单位名称": "中文名称", "信用代码": "统一社会信用代码", "地址": "通讯地址"}
-"""The columns that the register calls otherwise."""
+"""Column headings of the imported list, mapped to the register's headings where they differ."""
 
 
 def a_row() -> Row:
@@ -63,7 +63,7 @@ def registrar_of(suite: Suite) -> Reader:
 
 
 async def imported(suite: Suite, file: bytes, status: str = "done", **fields: str) -> str:
-    """Send a list with the form of the page. Returns the path of its report."""
+    """Upload a member list through the import page, wait for the import to finish, and return the report's path."""
     registrar = registrar_of(suite)
     sent = await registrar.upload("/imports", "POST imports", file, with_extras="true", **fields)
     assert sent.status_code == 303, sent.text
@@ -83,7 +83,7 @@ async def member_of(suite: Suite, row: Row) -> Row:
 
 
 async def a_member(suite: Suite, **cells: Any) -> tuple[Row, str]:
-    """A new member's row, and the path of its page."""
+    """Import a new member and return its spreadsheet row and the path of its page."""
     row = a_row() | cells
     await imported(suite, workbook([row]))
     return row, f"/members/{(await member_of(suite, row))['id']}"

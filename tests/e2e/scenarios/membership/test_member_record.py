@@ -1,4 +1,4 @@
-"""A unit has its record on one page and in one file, before and after it leaves, and certificates about its past."""
+"""A unit's record (page and Excel file) before and after it leaves, and certificates about its past."""
 
 import io
 from typing import Any
@@ -18,7 +18,7 @@ MAY_BE_MORE = "There may be more"
 
 
 async def sheets(reader: Reader, unit: str) -> dict[str, list[Any]]:
-    """The rows of each sheet of the record, without the header."""
+    """Download the unit's record and return the rows of each sheet, without the header."""
     book = load_workbook(io.BytesIO(await reader.file(f"/en/members/{unit}/record.xlsx")))
     return {sheet.title: list(sheet.values)[1:] for sheet in book}
 
@@ -106,7 +106,7 @@ async def record_is_complete_after_leaving(own: Reader, unit: str, names: list[s
 
 
 async def finds_its_way_after_leaving(own: Reader, unit: str) -> None:
-    """The record leads back to a certificate, and to no page that is closed."""
+    """Check that a former member's record links to its certificate and not to pages that it cannot open."""
     path = f"/members/{unit}"
     made = await own.send(path, f"POST members/{unit}/past-certificates")
     assert "That membership has ended" in (await own.get(made.headers["location"])).text

@@ -1,6 +1,7 @@
-"""After a deletion or a block, no column of any database has the text, except those listed here.
+"""After a deletion or a block, the text is gone from every database column except those listed here.
 
-Every text field of a request gets its own marker. A new field fails these tests until it is marked or listed as kept.
+Every text field of a request gets a unique marker. A new field fails these tests until it is given a marker or added to
+``RETAINED_FIELDS``.
 """
 
 from collections.abc import Iterator, Mapping
@@ -46,14 +47,14 @@ KEPT_FIELDS = {
     "/v1/violation-cases/{id}/publication": {},
     "/v1/circulars": dict.fromkeys(("audience", "title"), NAMES_THE_BLOCK),
 }
-"""The text fields of each request that no deletion or block covers, with the reason."""
+"""For each route, the text fields that are retained after a deletion or block, with the reason."""
 
 KEPT_COLUMNS = {"cases.docket_entries.details": IN_THE_DOCKET}
-"""Where the marker of a blocked result remains."""
+"""The columns that retain the marker of a blocked result, with the reason."""
 
 
 class Markers(dict[str, str]):
-    """A unique text for each field, made when it is first used."""
+    """A unique marker string for each field, generated on first use."""
 
     def __missing__(self, field: str) -> str:
         digits = f"{randbelow(10**10):010}"
@@ -63,12 +64,14 @@ class Markers(dict[str, str]):
         return self.setdefault(field, f"1{digits}" if field.endswith("phone") else word)
 
     async def found(self, office: Office) -> dict[str, set[str]]:
-        """The columns that have each marker."""
+        """Return, for each field, the database columns that contain its marker."""
         found = {field: await traces(office.urls, marker) for field, marker in self.items()}
         return {field: columns for field, columns in found.items() if columns}
 
     async def check_stored(self, office: Office, *routes: str) -> None:
-        """Every text field of these requests has a marker or a reason, and every marker is in a database."""
+        """Assert that every text field of ``routes`` has a marker or is listed as retained, and that every marker is
+        stored.
+        """
         document = (await office.suite.http.get("/openapi.json")).json()
         for route in routes:
             body = document["paths"][route]["post"]["requestBody"]["content"]["application/json"]
@@ -91,7 +94,7 @@ def text_fields(schema: Mapping[str, Any], named: Mapping[str, Any], at: str = "
 
 
 def key() -> dict[str, str]:
-    """With this header the response is stored, which is one more copy."""
+    """Return an ``Idempotency-Key`` header, which makes the service store the response as another copy of the data."""
     return {"Idempotency-Key": token_hex()}
 
 
@@ -120,7 +123,9 @@ async def test_a_refused_application(office: Office) -> None:
 
 @pytest.mark.parametrize("days", [1, 40], ids=["waiting", "lapsed"])
 async def test_a_retracted_application_for_a_former_member(office: Office, days: int) -> None:
-    """One registrar has approved it, so a pending act has the name, and the former contact was warned by e-mail."""
+    """One registrar has approved the application, so a pending request has the name and the former contact was
+    e-mailed.
+    """
     chief, unit = await office.admit(f"chief{days}@former.example")
     identifier = (await chief.get(unit))["identifier"]
     await chief.post(f"{unit}/withdrawal", {})
@@ -227,7 +232,7 @@ async def test_a_blocked_result(office: Office) -> None:
 
 
 async def test_a_person_who_reported_by_letter(office: Office) -> None:
-    """The retention period starts when the case is over, too, and the last letter is posted."""
+    """The retention period starts only once the case is closed and the last letter is posted."""
     markers = Markers()
     sender = {name: markers[f"sender.{name}"] for name in ("name", "postal_address")}
     scenario, _ = await with_a_member(office, "chief@reported.example")

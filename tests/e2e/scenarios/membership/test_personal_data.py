@@ -1,4 +1,4 @@
-"""A person gets their data in one file, and has them deleted where the record does not need them (PIPL, Art. 45 and 47)."""
+"""Exporting a person's data, and deleting the data that need not be retained (PIPL, Art. 45 and 47)."""
 
 from collections.abc import AsyncIterator
 from datetime import date, timedelta
@@ -50,12 +50,14 @@ ACCOUNT = {
     "notifications.webhook_messages.data",
     "notifications.letters.address",
 }
-"""Where the account of a former representative stays: the register with its copies, the record of who did what, and the log of e-mail."""
+"""The columns that retain a former representative's account: the register and its copies, the audit log, and the e-mail
+log.
+"""
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
 async def office(postgres: TestPostgres) -> AsyncIterator[Office]:
-    """People sign in by e-mail."""
+    """A running suite with a mail server, in which users sign in by e-mail."""
     officers = "li@association.example secretary registrar, wang@association.example registrar"
     async with mailbox() as mails:
         with pytest.MonkeyPatch.context() as patch:

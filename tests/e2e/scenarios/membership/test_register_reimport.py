@@ -1,4 +1,4 @@
-"""A downloaded register comes back as no change, and the report of a list says what became of each row."""
+"""Re-importing an exported register changes nothing, and an import report shows the outcome of each row."""
 
 import csv
 import io

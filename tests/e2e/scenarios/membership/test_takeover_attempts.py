@@ -25,7 +25,7 @@ PROPOSAL = {
 
 
 async def test_no_member_changes_hands_without_its_knowledge(suite: Suite) -> None:
-    """The story takes a month. Afterwards the record of acts names everyone who took part."""
+    """The scenario spans a month. Afterwards the audit log names everyone who took part."""
     async with association(suite, 4) as scenario:
         zhao, honest = (scenario.as_(sub, Role.REGISTRAR) for sub in ("zhao", "honest"))
         secretary = scenario.holder(Role.SECRETARY)
@@ -75,7 +75,9 @@ async def try_to_claim(scenario: Scenario, zhao: Caller) -> None:
 
 
 async def try_to_end_a_membership(scenario: Scenario, zhao: Caller, honest: Caller) -> None:
-    """A registrar enters a dissolution during a ballot. Another one believes it. The member hears of it and objects."""
+    """A registrar records a false dissolution during a ballot and a second one confirms it. The member is notified and
+    objects.
+    """
     path = f"/v1/members/{scenario.units[VICTIM]}/dissolution"
     await zhao.ask("POST", path, {"evidence": "."}, headers={"If-Match": "*"}, expect=200)
     ending = path_of((await zhao.get("/v1/endings"))["items"][0])
@@ -111,7 +113,10 @@ async def try_to_replace_the_legal_representative(scenario: Scenario) -> None:
 
 
 async def try_to_represent_an_applicant(scenario: Scenario, zhao: Caller, honest: Caller) -> str:
-    """A registrar approves the application of a straw man, who then names him as representative. Returns the member's id."""
+    """A registrar approves the application of a straw man, who tries to name that registrar as representative.
+
+    Return the new member's id.
+    """
     straw_man = scenario.as_("straw man")
     application = await straw_man.post(
         "/v1/applications",
@@ -128,5 +133,5 @@ async def try_to_represent_an_applicant(scenario: Scenario, zhao: Caller, honest
 
 
 def representatives(scenario: Scenario) -> str:
-    """The path of the victim's representatives."""
+    """Return the path of the victim's representatives."""
     return f"/v1/members/{scenario.units[VICTIM]}/representatives"

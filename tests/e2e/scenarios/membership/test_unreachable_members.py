@@ -1,4 +1,4 @@
-"""Who cannot be reached is the registrars' work, and who can be gets no more e-mail than it takes."""
+"""Unreachable members appear as a task for the registrars, and reachable members get no unnecessary e-mail."""
 
 import json
 import re
@@ -33,7 +33,7 @@ DUTY, LIST = "Members that cannot be reached", "/members?lacks=reachability"
 
 @dataclass(frozen=True)
 class Post:
-    """The suite, its mail server, and the database of notifications."""
+    """The running suite, its mail server, and the notifications database."""
 
     suite: Suite
     box: Mailbox
@@ -44,7 +44,7 @@ class Post:
             return bool(await db.value(IDLE))
 
     async def send_what_waits(self) -> None:
-        """Deliveries wait by the machine's clock, which no test can advance."""
+        """Send all queued deliveries at once. They are scheduled by the system clock, which tests cannot advance."""
         await eventually(self.is_idle)
         async with self.database.begin() as tx:
             for statement in DUE_NOW:
@@ -58,7 +58,7 @@ class Post:
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
 async def post(postgres: TestPostgres) -> AsyncIterator[Post]:
-    """On a Tuesday at ten, when e-mail does not wait for the morning."""
+    """Start the suite with its clock at 10:00 on a Tuesday, so that e-mail is not delayed until the morning."""
     async with mailbox() as box:
         with pytest.MonkeyPatch.context() as patch:
             patch.setenv("NOTIFICATIONS_SMTP_URL", box.url)
@@ -90,7 +90,7 @@ async def change(she: Reader, unit: str, expect: int = 200, **fields: Any) -> An
 
 
 async def change_on_the_page(she: Reader, unit: str, **typed: str) -> None:
-    """Send the form with all that it shows, as a browser does."""
+    """Submit the member's edit form with all prefilled values, as a browser does."""
     page = f"/members/{unit}?do=change"
     form = await she.html(page)
     texts = re.findall(r'<input(?![^>]*checkbox)[^>]* name="([\w.]+)"[^>]* value="([^"]*)"', form)
@@ -113,7 +113,7 @@ async def issue(scenario: Scenario) -> None:
 
 
 async def reached_at(post: Post, scenario: Scenario) -> str:
-    """A new contact address of the first unit, once a circular has arrived there without waiting."""
+    """Give the first unit a new contact e-mail address, wait until a circular arrives there, and return the address."""
     address = f"{scenario.units[0]}@unit.example"
     await change(
         Reader.of_unit(post.suite, scenario.units[0]), scenario.units[0], contact_email=address

@@ -1,4 +1,6 @@
-"""The wrong subsidiary withdrew. It takes that back on the same day, or two registrars do later, and it has never left."""
+"""Reversing a mistaken withdrawal: by the unit on the same day, or by two registrars later. The membership is
+unbroken.
+"""
 
 from typing import Any
 
@@ -22,7 +24,7 @@ PROPOSAL = {
 
 
 async def notice(scenario: Scenario, kind: str) -> dict[str, Any]:
-    """The only notice of this kind to the first unit."""
+    """Wait for the first unit's only notice of this kind and return it with its body."""
 
     async def found() -> list[dict[str, Any]]:
         return await scenario.inbox(0, f"membership.member.{kind}")
@@ -72,7 +74,7 @@ async def test_a_unit_takes_its_withdrawal_back_on_the_same_day_and_votes(suite:
 
 
 async def test_later_two_registrars_without_an_interest_bring_it_back(suite: Suite) -> None:
-    """A bulletin has said meanwhile that the unit ceased."""
+    """A bulletin has already published the withdrawal, so an erratum follows."""
     async with association(suite, 1) as scenario:
         unit, page = Reader.of_unit(suite, scenario.units[0]), f"/members/{scenario.units[0]}"
         first, second = (Reader(suite, sub, Role.REGISTRAR) for sub in ("first", "second"))

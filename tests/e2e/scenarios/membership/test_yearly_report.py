@@ -1,4 +1,4 @@
-"""The yearly report names who joined, left and was renamed, as the register knows it now."""
+"""The annual report lists the units that joined, left or were renamed, according to current register data."""
 
 import io
 import re
@@ -20,7 +20,7 @@ EVER = "from_day=2000-01-01&to_day=2200-01-01"
 
 
 async def sheets(reader: Reader, address: str = f"/en/report.xlsx?{EVER}") -> dict[str, list[Any]]:
-    """The rows of each sheet, with the header."""
+    """Download the report and return the rows of each sheet, including the header."""
     book = load_workbook(io.BytesIO(await reader.file(address)))
     return {sheet.title: list(sheet.values) for sheet in book}
 

@@ -1,4 +1,4 @@
-"""What was sent by mistake is blocked, and refusals and answers are corrected."""
+"""Blocking (erasing) content that was sent by mistake, and correcting refusals and answers to petitions."""
 
 import hashlib
 from random import Random
@@ -28,7 +28,7 @@ def officers(scenario: Scenario, role: Role) -> tuple[Caller, Caller]:
 
 
 async def hears(scenario: Scenario, kind: str) -> list[dict[str, Any]]:
-    """The notices of this kind to the first unit, once there is one."""
+    """Wait until the first unit has a notice of this kind, and return all such notices."""
 
     async def has_one() -> bool:
         return bool(await scenario.inbox(0, kind))
@@ -94,7 +94,8 @@ async def test_a_blocked_file_leaves_the_correction_too_and_each_unit_hears_once
         files = f"{path_of(wrong)}/documents"
         file = await first.post(f"{files}?title=list.xlsx", content=SECRET, expect=201)
         await first.post(f"{files}?title=form.pdf", content=b"form", expect=201)
-        await first.post(f"{files}/{file['id']}/blocking", WHY, 409)  # a draft deletes it instead
+        # A draft's file is deleted, not blocked.
+        await first.post(f"{files}/{file['id']}/blocking", WHY, 409)
         await first.act(wrong, "issue")
         right = await first.act(wrong, "correction", {"mistake": "The day was wrong."}, 201)
         await first.act(right, "issue")

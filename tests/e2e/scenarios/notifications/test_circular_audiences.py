@@ -1,4 +1,4 @@
-"""The secretary chooses the receivers of a circular by function and sector, or writes to the same members again."""
+"""Choosing a circular's recipients by function in the association, by sector, or from an earlier circular."""
 
 import csv
 import io
@@ -31,7 +31,7 @@ Units = list[dict[str, Any]]
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
 async def units(suite: Suite) -> Units:
-    """Members in the order of ``FUNCTIONS``."""
+    """Import one member for each item of ``FUNCTIONS`` and return the members in that order."""
     registrar = Reader(suite, "registrar", Role.REGISTRAR).api
     header, *rows = csv.reader(io.StringIO(invented_member_list(len(FUNCTIONS)).decode()))
     file = io.StringIO()

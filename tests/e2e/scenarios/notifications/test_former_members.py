@@ -1,4 +1,4 @@
-"""The conversation does not end with the membership (Art. 19, 22, 28)."""
+"""Former members still receive answers and decisions that concern them (Art. 19, 22, 28)."""
 
 from collections.abc import AsyncIterator
 from dataclasses import replace
@@ -60,7 +60,10 @@ async def has_left(scenario: Scenario, place: int) -> None:
 
 
 async def letter(scenario: Scenario, mails: Mailbox, address: str, words: str) -> str:
-    """The one e-mail to ``address`` with these words. Letters leave in office hours."""
+    """Wait for the only e-mail to ``address`` that contains ``words`` and return its text.
+
+    The clock is advanced, because e-mail is sent only during office hours.
+    """
 
     async def found() -> list[str]:
         texts = (str(next(email.iter_parts()).get_content()) for email in mails.to(address))
@@ -167,4 +170,5 @@ async def test_the_answer_to_a_merged_unit_reaches_its_address_and_its_successor
 
         await eventually(registrars_know)
         await scenario.unit(C).get(path_of(petition), expect=404)
-        await scenario.unit(B).get(path_of(report), expect=404)  # it must not learn who reported it
+        # The successor must not learn who reported it.
+        await scenario.unit(B).get(path_of(report), expect=404)

@@ -1,4 +1,4 @@
-"""The association's own name and seal on pages, in letters and certificates, and with the code to sign in."""
+"""The association's name and emblem on pages, notices and certificates, and in the sign-in e-mail."""
 
 import asyncio
 import re
@@ -36,7 +36,7 @@ class Secretary(Reader):
         self._cookie = f"{TOKEN}={suite.issuer.token(sub='secretary', roles=[Role.SECRETARY])}"
 
     async def submit(self, act: str, file: bytes | None = None, **fields: str) -> httpx.Response:
-        """Send a form. Returns the page that the secretary sees then."""
+        """Submit a form and return the resulting page, following a redirect."""
         options: dict[str, Any] = {"headers": {"Cookie": self._cookie}}
         files = None if file is None else {"file": ("seal.png", file, "image/png")}
         form = {"act": act, **fields}
@@ -51,7 +51,10 @@ class Secretary(Reader):
 
 
 class Network(httpx.AsyncHTTPTransport):
-    """Leads to the suite. ``asked``: all paths. ``hangs``: notifications does not say who the association is."""
+    """Transport that forwards requests to the suite and records their paths in ``asked``.
+
+    While ``hangs`` is true, requests for ``/v1/association`` never return.
+    """
 
     def __init__(self, suite: Suite) -> None:
         super().__init__()
@@ -78,7 +81,7 @@ def visitor_of(app: Starlette) -> httpx.AsyncClient:
 
 
 def new_pages(network: Network) -> httpx.AsyncClient:
-    """A visitor of pages that have just started."""
+    """Return a client for a new portal instance, whose cache is empty."""
     api = httpx.AsyncClient(transport=network, base_url=URL)
     return visitor_of(Starlette(routes=Portal(api, list, ZONE, URL).routes()))
 

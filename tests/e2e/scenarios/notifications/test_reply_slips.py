@@ -45,7 +45,7 @@ class Slip:
         return (await unit.ask("PUT", path, {"answers": answers}, expect=expect)).json()
 
     async def stamped(self, place: int) -> str:
-        """Reply with a file. Returns its path."""
+        """Submit a reply with an attached file and return the file's path."""
         path = f"/v1/inbox/{self.id}/reply/files?title=a.pdf"
         file = await self.scenario.unit(place).post(path, content=PDF, expect=201)
         await self.reply(place, [{"是否参加": "参加", "盖章件": file["id"]}])

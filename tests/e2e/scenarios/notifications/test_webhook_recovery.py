@@ -1,4 +1,4 @@
-"""The receiver of a member's developer misses a weekend, and then has everything in order."""
+"""A member's webhook receiver gets all missed events, in order, after an outage."""
 
 import asyncio
 import html
@@ -48,7 +48,7 @@ async def issue(scenario: Scenario, count: int) -> None:
 
 
 async def events_of(unit: Caller, type_: str, count: int) -> list[Any]:
-    """All events of a unit, as soon as ``count`` of them have this type."""
+    """Wait until the unit has ``count`` events of this type, and return all its events."""
 
     async def complete() -> list[Any]:
         items = (await unit.get("/v1/events?limit=200"))["items"]
@@ -59,7 +59,7 @@ async def events_of(unit: Caller, type_: str, count: int) -> list[Any]:
 
 @asynccontextmanager
 async def forwarding(command: str, folder: Path, **variables: str) -> AsyncIterator[list[str]]:
-    """Run a command of the documentation until the block ends. Yields the lines that it prints."""
+    """Run a command from the documentation for the duration of the block, and yield the list of its output lines."""
     path = f"{Path(sys.executable).parent}:{os.environ['PATH']}"  # noqa: TID251 - for curl
     process = await asyncio.create_subprocess_exec(
         *("bash", "-c", f"exec {command}"),
@@ -91,7 +91,9 @@ async def until_printed(lines: list[str], words: str) -> None:
 
 
 async def test_forwarding_catches_up_after_a_weekend(suite: Suite, tmp_path: Path) -> None:
-    """The command and the receiver are those of ``/docs/webhooks``. Both are off, and the receiver comes back last."""
+    """Uses the forwarding command and the receiver from ``/docs/webhooks``. Both are stopped, and the receiver restarts
+    last.
+    """
     page, port = (await suite.http.get("/docs/webhooks")).text, free_port()
     (command,) = re.findall(r"<code>(gongyue webhooks listen .*?)</code>", page, re.DOTALL)
     command = html.unescape(command).replace("3000", str(port))
@@ -117,14 +119,14 @@ async def test_forwarding_catches_up_after_a_weekend(suite: Suite, tmp_path: Pat
             async with running(receiver, port, SECRET) as after:
                 await until_printed(printed, monday[-1]["id"])
         expected = [f"{e['body']['type']} {e['body']['data']['url']}\n" for e in monday]
-        # The event that was under way at the break can come twice.
+        # The event that was in flight when they stopped may be delivered twice.
         once = [*dict.fromkeys(expected)]
         assert [*dict.fromkeys(before + after)][: len(once)] == once
         assert expected[0] not in after
 
 
 async def test_an_outage_is_rehearsed_with_the_clock(suite: Suite) -> None:
-    """The receiver hangs up for six days. More webhooks wait than one run of a worker takes."""
+    """The receiver drops connections for six days. The backlog is larger than one batch of the delivery worker."""
     async with association(suite, 1) as scenario, receiving(confirming) as receiver:
         unit = scenario.unit(0)
         body = {"target_url": receiver.url("in"), "event_types": ["notifications.circular.*"]}
@@ -173,7 +175,7 @@ async def test_an_outage_is_rehearsed_with_the_clock(suite: Suite) -> None:
         assert [request.webhook_id for request in receiver.received] == missed
         times = [said(request)["timestamp"] for request in receiver.received]
         assert times == sorted(times)
-        # The suite's time is days ahead of the machine's.
+        # The suite's clock is days ahead of the system clock.
         receiver.received.clear()
         await unit.post(f"{endpoint}/recovery", {"since": times[-1]}, expect=202)
         await until(endpoint, is_recovering=False)

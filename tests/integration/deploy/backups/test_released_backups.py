@@ -1,6 +1,7 @@
-"""A backup of each released data format opens whole: no stored value is lost, and the association goes on.
+"""A backup in each released data format can be restored without data loss, and the services work on it.
 
-``tests/released`` has the files. Their keys are lost, so sealed reports stay sealed, and webhooks need new secrets.
+The backups are in ``tests/released``. Their encryption keys are lost, so encrypted reports cannot be read and webhooks
+need new secrets.
 """
 
 import asyncio
@@ -37,19 +38,19 @@ from tests.support.world import Who, World, running_world
 FILES = [ROOT / "tests" / "released" / f"{commit}.zip" for commit in RELEASED]
 COPY_HEADER_BYTES = 19
 CHANGED = {"outgoing_events": {11}, "log_state": {1, 2, 3, 4}}
-"""By table, the places of columns whose values a restoration changes: ``published_at``, and where the public log goes on."""
+"""Indexes of the columns that a restore changes, by table: ``published_at`` and the state of the public log."""
 
 NO_WEBHOOKS = ALL_PARTS - {Part.WORKERS}
-"""The receivers in a backup are ports of the machine that made it."""
+"""All parts except the workers: the webhook URLs in a backup point to ports on the machine that created it."""
 
 OFFICERS = (
     *(Who.SECRETARY, Who.REGISTRAR, Who.CASE_OFFICER),
     *(Who.MEDIATOR, Who.AUTHORITY, Who.OPERATOR),
 )
 MOST = 3
-"""Resources of each list that are also read one by one."""
+"""Number of items per list that are also fetched individually."""
 
-BREAKS = {  # of the tables of membership
+BREAKS = {  # SQL that damages the membership database
     "a row is lost": "DELETE FROM bulletins",
     "a value is changed": "UPDATE particulars SET contact_email = upper(contact_email)",
     "a column is gone": "ALTER TABLE particulars DROP COLUMN contact_email CASCADE",
@@ -62,7 +63,7 @@ each_file = pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)
 
 
 def reopened(postgres: TestPostgres, file: Path) -> list[Service]:
-    """All services, with new databases that are restored from ``file`` and migrated."""
+    """Return all services, each with a new database that is restored from ``file`` and migrated."""
     suite = SUITE.model_copy(update={"issuer": OWN_ISSUER})
 
     def on(service: Service, url: str) -> Service:
@@ -82,7 +83,9 @@ def reopened(postgres: TestPostgres, file: Path) -> list[Service]:
 
 
 def rows_of(copied: bytes, table: str, width: int | None = None) -> Rows:
-    """The rows in PostgreSQL's binary COPY format, up to ``width`` columns, without values that may change."""
+    """Parse PostgreSQL's binary COPY format into rows of at most ``width`` columns, omitting the ``CHANGED``
+    columns.
+    """
     file = BytesIO(copied[COPY_HEADER_BYTES:])
 
     def fields(count: int) -> Iterator[bytes | None]:
@@ -99,12 +102,12 @@ def rows_of(copied: bytes, table: str, width: int | None = None) -> Rows:
 
 
 def width_of(copied: bytes) -> int:
-    """The number of columns, or -1 if there are no rows."""
+    """Return the number of columns in binary COPY data, or -1 if there are no rows."""
     return int.from_bytes(copied[COPY_HEADER_BYTES:][:2], signed=True)
 
 
 async def lost_from(file: Path, service: Service) -> list[str]:
-    """The tables of ``service`` that lack a row or a value of the file."""
+    """Return the tables of ``service`` that are missing a row or value of the backup ``file``."""
     lost = []
     with ZipFile(file) as archive:
         names = [name for name in archive.namelist() if name.startswith(f"{service.name}/")]
@@ -123,7 +126,7 @@ async def lost_from(file: Path, service: Service) -> list[str]:
 
 @each_file
 async def test_no_value_of_a_released_backup_is_lost(file: Path, postgres: TestPostgres) -> None:
-    """A table with rows that a migration moves or converts needs a comparison of its own here."""
+    """If a migration moves or converts a table's rows, add a separate comparison for that table here."""
     for service in await asyncio.to_thread(reopened, postgres, file):
         assert await lost_from(file, service) == [], service.name
 
@@ -137,7 +140,10 @@ async def test_a_lost_value_is_noticed(planted: str, postgres: TestPostgres) -> 
 
 
 async def read_everything(world: World, readers: Sequence[Caller]) -> set[str]:
-    """Read all lists, and the first resources of each, as the first of ``readers`` who sees any. Returns what nobody may read."""
+    """Fetch every list and its first items, trying each of ``readers`` until one sees any items.
+
+    Return the paths that respond with 404 to all readers.
+    """
     refused = set()
     for path in (
         route.path  # type: ignore[attr-defined]
@@ -165,13 +171,13 @@ async def read_everything(world: World, readers: Sequence[Caller]) -> set[str]:
 
 
 class Saved:
-    """The values in a backup."""
+    """The contents of a backup file."""
 
     def __init__(self, file: Path) -> None:
         self._archive = ZipFile(file)
 
     def contains(self, table: str, *values: str | bytes) -> bool:
-        """Whether all ``values`` stand in the rows of ``table``, as text, in JSON or in binary."""
+        """Check whether all ``values`` occur in the rows of ``table``, as text, JSON or binary."""
         rows = self._archive.read(table)
         forms = [
             {v} if isinstance(v, bytes) else {v.encode(), json.dumps(v)[1:-1].encode()}
@@ -180,7 +186,7 @@ class Saved:
         return bool(values) and all(any(form in rows for form in known) for known in forms)
 
     def unit_with_webhooks(self) -> str:
-        """The id of a member whose system receives webhooks. In an example association, it stands in the URL."""
+        """Return the id of a member that has a webhook. In the example data, the id is part of the webhook URL."""
         found = re.search(
             rb"http://[^/]+/(mem_\w{32})", self._archive.read("notifications/webhook_endpoints")
         )
@@ -189,7 +195,7 @@ class Saved:
 
 
 async def check_the_past(world: World, saved: Saved, unit: Caller, member: str) -> None:
-    """What the API shows stands in the file."""
+    """Assert that the data returned by the API matches the backup."""
     officer, authority = world.as_(Who.SECRETARY), world.as_(Who.AUTHORITY)
     register = await officer.get("/v1/register")
     assert saved.contains("membership/register_head", register["register_head"])
@@ -216,16 +222,16 @@ async def check_the_past(world: World, saved: Saved, unit: Caller, member: str) 
 
 
 async def places_of_events(world: World, service: str) -> list[int]:
-    """The places of all events in the outbox, which are also those of a replay."""
+    """Return the positions of all events in the outbox. A replay uses the same positions."""
     async with world.database(service).read() as db:
         rows = await db.rows(text("SELECT position FROM outgoing_events ORDER BY position"))
     return [row.position for row in rows]
 
 
 async def go_on(world: World, unit: Caller) -> None:
-    """Do something in each service, with a member from the backup and one that accedes now.
+    """Write to each service, using a member from the backup and a newly joined member.
 
-    The later events come after those of the backup.
+    Assert that the new events are positioned after those of the backup.
     """
     before = {name: await places_of_events(world, name) for name in world.apps}
     newcomer = await world.member(Who.LEGAL)
@@ -248,7 +254,7 @@ async def go_on(world: World, unit: Caller) -> None:
 
 @asynccontextmanager
 async def running_again(postgres: TestPostgres, file: Path) -> AsyncIterator[World]:
-    """Run the association of ``file``, with its issuer."""
+    """Restore the backup ``file`` and run all services on it, with the token issuer that it was created with."""
     restored = await asyncio.to_thread(reopened, postgres, file)
     issuer = DevelopmentIssuer(None, issuer=OWN_ISSUER, environment="development")
     async with running_world(restored, parts=NO_WEBHOOKS, issuer=issuer) as world:
@@ -265,7 +271,7 @@ async def test_a_released_association_is_read_and_goes_on(
         unit = world.caller(f"dev:{member}", member=member)
         await check_the_past(world, saved, unit, member)
         refused = await read_everything(world, [*map(world.as_, OFFICERS), unit])
-        # The convention was imported, so nobody founded it, and the association keeps no log.
+        # The convention was imported, so there is no founding, and the association has no public log.
         assert refused <= {"/v1/founding", "/v1/log", "/v1/officers/self"}
         await go_on(world, unit)
 

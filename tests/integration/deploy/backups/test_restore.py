@@ -1,4 +1,4 @@
-"""The commands ``gongyue backup`` and ``gongyue restore`` when something is wrong: a clear sentence, and nothing half done."""
+"""Error handling of ``gongyue backup`` and ``gongyue restore``: a clear message and no partial results."""
 
 import asyncio
 import json
@@ -33,14 +33,13 @@ Urls = dict[str, str]
 
 
 def use(monkeypatch: pytest.MonkeyPatch, urls: Urls) -> None:
-    """Set the services' database URLs."""
     for name, url in urls.items():
         monkeypatch.setenv(f"{name.upper()}_DATABASE_URL", url)
 
 
 @pytest.fixture
 def empty(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> Urls:
-    """Databases without tables, which are set for the command."""
+    """Configure empty databases for the command and return their URLs."""
     urls = {name: postgres.clone("empty", lambda _url: None) for name in NAMES}
     use(monkeypatch, urls)
     return urls
@@ -48,7 +47,7 @@ def empty(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> Urls:
 
 @pytest.fixture
 def full(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> Urls:
-    """The databases of an association, which are set for the command."""
+    """Configure databases restored from a backup for the command and return their URLs."""
     restored = reopened(postgres, FILE)
     urls = {s.name: s.settings.database_url.get_secret_value() for s in restored}
     use(monkeypatch, urls)
@@ -60,7 +59,7 @@ def restore(file: Path, *options: str) -> Result:
 
 
 def value(url: str, query: str) -> int:
-    """The value that ``query`` returns."""
+    """Run ``query`` and return its single integer result."""
 
     async def read() -> int:
         async with connected(url) as db:
@@ -71,7 +70,7 @@ def value(url: str, query: str) -> int:
 
 @pytest.fixture
 def missing(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    """Sets URLs of roles and databases that do not exist."""
+    """Configure URLs whose roles and databases do not exist."""
     names = {name: f"{name}_{secrets.token_hex(4)}" for name in NAMES}
     use(monkeypatch, {name: postgres.server.url(own, own) for name, own in names.items()})
     yield
@@ -128,7 +127,7 @@ def test_a_repetition_restores_only_what_is_missing(postgres: TestPostgres, empt
 
 
 def damaged(kind: str, folder: Path) -> Path:
-    """A copy of the backup that cannot be restored."""
+    """Return a backup file that cannot be restored, for the reason given by ``kind``."""
     file, content = folder / "damaged.zip", bytearray(FILE.read_bytes())
     if kind == "incomplete":
         del content[-1000:]
@@ -207,7 +206,7 @@ def test_a_backup_says_if_only_a_later_release_can_restore_it(full: Urls, tmp_pa
 async def test_an_interrupted_backup_leaves_no_file(full: Urls, tmp_path: Path) -> None:
     file = tmp_path / "gongyue.zip"
     async with connected(full["cases"]) as db, db.transaction():
-        await db.execute("LOCK TABLE outgoing_events")  # the backup waits for it
+        await db.execute("LOCK TABLE outgoing_events")  # blocks the backup
         command = [sys.executable, "-m", "deploy.cli", "backup", str(file)]
         process = await asyncio.create_subprocess_exec(*command, stderr=subprocess.DEVNULL)
         await eventually(lambda: db.fetchval("SELECT count(*) FROM pg_locks WHERE NOT granted"))

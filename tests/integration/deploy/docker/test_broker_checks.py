@@ -1,4 +1,4 @@
-"""What ``gongyue check`` says about RabbitMQ while the services run, and how ``gongyue topology`` mends it."""
+"""The RabbitMQ problems that ``gongyue check`` reports for running services, and their fix by ``gongyue topology``."""
 
 import asyncio
 import re
@@ -34,7 +34,7 @@ NOWHERE = f"http://127.0.0.1:{free_port()}/keys"
 
 @pytest.fixture(scope="module")
 def node() -> Iterator[RabbitNode]:
-    """A node with the management API."""
+    """A RabbitMQ node with the management API enabled."""
     with RabbitNode(management=True) as node:
         yield node
 
@@ -43,7 +43,7 @@ def node() -> Iterator[RabbitNode]:
 async def worker(
     node: RabbitNode, postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> AsyncIterator[RunningApp]:
-    """The worker of notifications. It began with the rights of a release that had one event less."""
+    """The notifications worker, started with outdated broker permissions that omit one event type."""
     monkeypatch.setattr(workers, "PATIENCE_SECONDS", 1.0)
     monkeypatch.setattr(workers, "LONGEST_PAUSE_SECONDS", 0.5)
     monkeypatch.setenv("GONGYUE_BROKER_URL", node.url)
@@ -74,7 +74,7 @@ async def worker(
 
 
 async def run(*arguments: str) -> dict[str, str]:
-    """Run a command of ``gongyue``. Returns what it found wrong."""
+    """Run a ``gongyue`` command and return the messages of the failed checks, by check name."""
     result = await asyncio.to_thread(CliRunner().invoke, commands, arguments)
     assert result.exit_code in (0, 1), result.output
     return dict(re.findall(r"^✗ ([\w ]+): (.*)", result.output, re.M))
@@ -98,7 +98,7 @@ async def test_a_service_that_gets_no_events_is_seen_everywhere_until_its_user_h
     assert not {"broker", "broker users", "broker nodes"} & (await run("check")).keys()
 
 
-@pytest.mark.soak  # a second node takes long to start
+@pytest.mark.soak  # a second node is slow to start
 async def test_a_node_that_joined_later_has_no_copies_until_the_queues_grow(
     node: RabbitNode, worker: RunningApp
 ) -> None:

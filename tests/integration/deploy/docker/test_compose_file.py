@@ -1,4 +1,4 @@
-"""``docker-compose.yml``: services, secrets, networks, images, and the broker rights that belong to it."""
+"""Tests of ``docker-compose.yml``: services, secrets, networks, images and broker permissions."""
 
 import re
 import subprocess
@@ -45,27 +45,26 @@ each_service = pytest.mark.parametrize("service", DECLARED)
 
 
 def parts_of(container: str) -> set[str]:
-    """The parts of its service that ``container`` runs."""
+    """Return the service parts that ``container`` runs."""
     flag, parts = CONTAINERS[container]["command"]
     assert flag == "--parts"
     return set(parts.split(","))
 
 
 def build_arguments(container: str) -> list[str]:
-    """The build arguments for the image of ``container``."""
     arguments: list[str] = CONTAINERS[container]["build"]["args"]
     return arguments
 
 
 def stage(name: str) -> str:
-    """The lines of one stage of the Dockerfile."""
+    """Return the text of the Dockerfile stage ``name``."""
     return re.split(r"^FROM .*\n", DOCKERFILE.split(f" AS {name}\n", 1)[1], maxsplit=1, flags=re.M)[
         0
     ]
 
 
 def reads(value: str | None, name: str) -> bool:
-    """Whether the variable ``name`` in ``.env`` changes this setting of a container."""
+    """Check whether a container setting with this ``value`` is taken from the ``.env`` variable ``name``."""
     return value is None or value.startswith(f"${{{name}")
 
 
@@ -84,7 +83,7 @@ def test_every_service_has_two_apis_and_a_worker() -> None:
 
 @pytest.mark.parametrize("first", ["hub", *(f"{service}-api" for service in DECLARED)])
 def test_the_second_container_is_like_the_first_and_has_its_name(first: str) -> None:
-    """So the gateway uses both, and Prometheus can ask each."""
+    """The shared alias lets the gateway use both containers. The unique names let Prometheus scrape each."""
     one, two = dict(CONTAINERS[first]), dict(CONTAINERS[f"{first}-2"])
     assert one.pop("networks")["outside"] == {"aliases": [f"{first}-1"]}
     assert two.pop("networks")["outside"] == {"aliases": [first]}
@@ -92,7 +91,7 @@ def test_the_second_container_is_like_the_first_and_has_its_name(first: str) -> 
 
 
 def test_prometheus_asks_every_container_that_counts() -> None:
-    """Each by a name that no other has."""
+    """Each container is scraped under a unique host name."""
     (job,) = yaml.safe_load(PROMETHEUS.read_text(encoding="utf-8"))["scrape_configs"]
     counting = {n for n, c in CONTAINERS.items() if "build" in c} - JOBS - {"issuer"}
     names = {f"{name}-1" if f"{name}-2" in counting else name for name in counting}
@@ -192,7 +191,7 @@ def test_only_the_gateway_can_be_reached_from_the_host() -> None:
 
 
 def test_the_gateway_is_reached_only_from_this_machine_unless_told_otherwise() -> None:
-    """A proxy that ends TLS stands in front of it."""
+    """A TLS-terminating proxy runs in front of the gateway."""
     assert CONTAINERS["gateway"]["ports"] == ["${GONGYUE_PORT:-127.0.0.1:8000}:8000"]
 
 
@@ -241,7 +240,8 @@ def test_the_settings_of_a_demonstration_are_not_kept_for_production(tmp_path: P
 def test_make_env_fails_until_all_settings_are_there_and_keeps_them(tmp_path: Path) -> None:
     file = tmp_path / "env"
     given = (
-        "GONGYUE_PUBLIC_URL='https://a.example'\nGONGYUE_ISSUER=https://b.example"  # no end of line
+        # No trailing newline.
+        "GONGYUE_PUBLIC_URL='https://a.example'\nGONGYUE_ISSUER=https://b.example"
     )
     file.write_text(given)
     refused = make_env(file)
@@ -305,7 +305,7 @@ def test_make_env_leaves_out_the_containers_that_own_servers_replace(tmp_path: P
     assert "DATABASE_URL" not in make_env(file).stderr
     written = dotenv_values(file)
     assert (written["POSTGRES_CONTAINERS"], written["RABBITMQ_CONTAINERS"]) == ("0", "0")
-    # Set and empty: the administrators of the containers are no default for other servers.
+    # Set but empty, so that the containers' administrator accounts are not the default for external servers.
     assert written["GONGYUE_DATABASE_ADMINISTRATOR_URL"] == ""
     assert written["GONGYUE_BROKER_MANAGEMENT_URL"] == ""
 

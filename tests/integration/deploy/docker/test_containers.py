@@ -1,6 +1,6 @@
-"""The way of ``docs/operating.md``, word by word: from an empty machine to the first officer signed in, to a backup, and back from it.
+"""Run the commands of ``docs/operating.md`` verbatim: installation, first sign-in, backup and restore.
 
-So each container of ``docker-compose.yml`` starts with the settings that Compose gives it.
+This verifies that each container in ``docker-compose.yml`` starts with the settings that Compose gives it.
 """
 
 import asyncio
@@ -38,12 +38,12 @@ COPY, FILL, START, CHECK = re.findall(r"```sh\n(.*?)```", MANUAL, re.DOTALL)[0].
 (RESTORE,) = re.findall(r"```sh\n([^`]* gongyue restore [^`]*)```", MANUAL)
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
-"""The first test starts everything: 14 containers, on a machine that may be busy."""
+"""The timeout is long because the first test starts all 14 containers, possibly on a busy machine."""
 
 
 @pytest.fixture(scope="module")
 def checkout(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A checkout with a filled-in ``.env``."""
+    """A temporary copy of the files that a deployment needs."""
     folder = tmp_path_factory.mktemp("checkout")
     for name in ("deploy", "services", "shared"):
         shutil.copytree(ROOT / name, folder / name, ignore=shutil.ignore_patterns("__pycache__"))
@@ -54,7 +54,7 @@ def checkout(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.fixture(scope="module")
 def machine(checkout: Path) -> Iterator[Machine]:
-    """A machine on which everything was started, until it was healthy."""
+    """A machine on which all containers have been started and are healthy."""
     with Machine() as machine:
         assert machine.run(COPY, folder=checkout).returncode == 0
         fill_in(checkout / ".env")
@@ -64,7 +64,7 @@ def machine(checkout: Path) -> Iterator[Machine]:
 
 
 def fill_in(file: Path) -> None:
-    """Fill in the first lines of ``.env``."""
+    """Write ``SETTINGS`` into the ``.env`` file."""
     text = file.read_text(encoding="utf-8")
     for name, value in SETTINGS.items():
         assert f"\n{name}=\n" in text
@@ -73,13 +73,13 @@ def fill_in(file: Path) -> None:
 
 
 def as_cron_runs(line: str) -> str:
-    """The command of a line in a crontab: a ``%`` ends it, unless it is written as ``\\%``."""
+    """Return the command that cron runs for a crontab line. An unescaped ``%`` ends the command."""
     command = line.split(maxsplit=5)[5]
     return re.split(r"(?<!\\)%", command)[0].replace(r"\%", "%")
 
 
 def health(machine: Machine, checkout: Path) -> dict[str, str]:
-    """The health of each container, or how it has ended."""
+    """Return the health status or exit code of each container."""
     shown = machine.run("docker compose ps --all --format json", folder=checkout).stdout
     return {
         line["Service"]: line["Health"]
@@ -92,7 +92,7 @@ def health(machine: Machine, checkout: Path) -> dict[str, str]:
 async def sign_in(
     machine: Machine, mails: Mailbox, officer: str, app: TOTP | None = None
 ) -> tuple[list[str], TOTP]:
-    """Sign in with the authenticator ``app``, or set one up. Returns the roles in the token, and the app."""
+    """Sign in with the authenticator ``app``, or set up a new one. Return the token's roles and the authenticator."""
     proxy = TlsProxy(machine.port(8000))
     async with httpx.AsyncClient(
         transport=proxy, base_url=URL, follow_redirects=True, timeout=60
@@ -148,7 +148,7 @@ async def test_cron_makes_a_backup_after_whose_restoration_officers_sign_in_as_b
 
 @pytest.mark.soak
 def test_everything_comes_back_after_a_power_cut(machine: Machine, checkout: Path) -> None:
-    """Docker then starts all containers at once, without the order of the compose file."""
+    """After a power cut, Docker starts all containers at once and ignores the order in the compose file."""
     running = "$(docker compose ps | cut -f 2)"
     cut = f"all={running} && docker compose kill $all && docker compose restart $all"
     assert machine.run(cut, folder=checkout).returncode == 0
@@ -159,7 +159,8 @@ def test_everything_comes_back_after_a_power_cut(machine: Machine, checkout: Pat
 
 async def test_a_workbook_is_made_although_the_containers_are_read_only(machine: Machine) -> None:
     async with httpx.AsyncClient(transport=TlsProxy(machine.port(8000)), timeout=60) as visitor:
-        for path in ("/zh/members.xlsx", "/files/members.xlsx"):  # by the hub, and by a service
+        # Served by the hub and by a service.
+        for path in ("/zh/members.xlsx", "/files/members.xlsx"):
             assert (await visitor.get(URL + path)).content.startswith(b"PK"), path
 
 
@@ -173,7 +174,7 @@ def test_check_notices_that_the_pages_do_not_open(machine: Machine, checkout: Pa
 def test_an_upgrade_stops_if_the_data_is_in_the_volume_and_env_names_other_databases(
     machine: Machine, checkout: Path, tmp_path: Path
 ) -> None:
-    """Release 0.2.0 ignored these lines. The database ``postgres`` stands for an empty one on another server."""
+    """Release 0.2.0 ignored these settings. The ``postgres`` database simulates an empty database on another server."""
     folder = tmp_path / "upgraded"
     shutil.copytree(checkout, folder)
     url = f"postgresql+asyncpg://postgres:{dotenv_values(folder / '.env')['POSTGRES_PASSWORD']}@postgres/postgres"

@@ -1,4 +1,4 @@
-"""The databases of a deployment: migrated by an administrator, with a history that the services cannot change."""
+"""Deployment databases are migrated by an administrator, and services cannot modify their history tables."""
 
 import asyncio
 import secrets
@@ -55,7 +55,7 @@ def administrator(request: pytest.FixtureRequest, postgres: TestPostgres) -> str
 
 @pytest.fixture
 def service(postgres: TestPostgres) -> Iterator[Service]:
-    """Membership with a database that does not exist yet."""
+    """The membership service, configured with a database that does not exist yet."""
     name = f"membership_{secrets.token_hex(4)}"
     url = SecretStr(postgres.server.url(name, name))
     yield membership(MembershipSettings(database_url=url))
@@ -63,7 +63,7 @@ def service(postgres: TestPostgres) -> Iterator[Service]:
 
 
 def execute(url: str, *statements: str) -> None:
-    """Run each statement in a transaction of its own."""
+    """Run each statement in a separate transaction."""
 
     async def connect() -> None:
         async with connected(url) as db:
@@ -74,7 +74,7 @@ def execute(url: str, *statements: str) -> None:
 
 
 def with_revision(service: Service, revision: str, folder: Path) -> Service:
-    """The service with a further revision."""
+    """Return a copy of ``service`` with an additional Alembic revision."""
     migrations = folder / "migrations"
     copytree(service.migrations, migrations)
     before = newest_revision(service.migrations)
@@ -83,20 +83,20 @@ def with_revision(service: Service, revision: str, folder: Path) -> Service:
 
 
 async def owners(url: str) -> dict[str, str]:
-    """The owner of each table."""
+    """Return the owner of each table."""
     async with connected(url) as db:
         tables = "SELECT tablename, tableowner FROM pg_tables WHERE schemaname = 'public'"
         return {row["tablename"]: row["tableowner"] for row in await db.fetch(tables)}
 
 
 def administrator_of(service: Service, administrator: str) -> str:
-    """The URL with which the administrator opens the database of ``service``."""
+    """Return the administrator's connection URL for the database of ``service``."""
     name = make_url(service.settings.database_url.get_secret_value()).database
     return make_url(administrator).set(database=name).render_as_string(hide_password=False)
 
 
 def check_protection(service: Service) -> None:
-    """Fail if the role of the service can change its history, or nothing at all."""
+    """Assert that the service's role can modify ordinary tables but not its history tables."""
     url = service.settings.database_url.get_secret_value()
     for statement in (
         "UPDATE register_changes SET head = ''",
@@ -112,7 +112,7 @@ def check_protection(service: Service) -> None:
 
 
 async def unprotected(service: Service) -> int:
-    """What the gauge says, by which operators are warned."""
+    """Return the value of the ``history_unprotected`` gauge, which alerts operators."""
     database = Database(service.settings.database_url.get_secret_value(), zone=ZONE)
     async with database.read() as db:
         tables: int = await db.value(service.all_gauges()["history_unprotected"][1])
@@ -134,7 +134,8 @@ def test_a_failed_migration_changes_nothing_and_leaves_the_history_protected(
     asyncio.run(make_databases(administrator, [service]))
     migrate(service, administrator)
     role = make_url(service.settings.database_url.get_secret_value()).username
-    execute(postgres.server.url(role), f"ALTER TABLE acts OWNER TO {role}")  # by an earlier release
+    # As an earlier release left it.
+    execute(postgres.server.url(role), f"ALTER TABLE acts OWNER TO {role}")
     assert asyncio.run(unprotected(service)) == 1
     with pytest.raises(DBAPIError, match="division by zero"):
         migrate(with_revision(service, BROKEN, tmp_path), administrator)
@@ -145,7 +146,7 @@ def test_a_failed_migration_changes_nothing_and_leaves_the_history_protected(
 def test_databases_of_a_later_release_stay_as_they_are(
     service: Service, administrator: str, tmp_path: Path
 ) -> None:
-    """Only the later release knows which of its new tables are history, too."""
+    """Only the later release knows which of its new tables are history tables."""
     url = service.settings.database_url.get_secret_value()
     asyncio.run(make_databases(administrator, [service]))
     assert migrate(with_revision(service, LATER, tmp_path), administrator)

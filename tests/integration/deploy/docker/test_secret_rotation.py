@@ -1,4 +1,4 @@
-"""Every secret of a deployment can be changed, with the commands of the manual."""
+"""Every secret of a deployment can be rotated with the commands in ``docs/secrets.md``."""
 
 import re
 import shutil
@@ -29,7 +29,7 @@ CASES_AUTHORITY_KEY=5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f
 """
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
-"""It starts everything: 14 containers, on a machine that may be busy."""
+"""The timeout is long because all 14 containers are started, possibly on a busy machine."""
 
 Run = Callable[[str], CompletedProcess[str]]
 
@@ -48,7 +48,7 @@ def checkout(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.fixture(scope="module")
 def run(checkout: Path) -> Iterator[Run]:
-    """Runs commands on a machine with PostgreSQL and RabbitMQ. No service has started there yet."""
+    """A function that runs commands on a machine where PostgreSQL and RabbitMQ run but no service has started yet."""
     with Machine() as machine:
 
         def run(command: str) -> CompletedProcess[str]:
@@ -61,7 +61,7 @@ def run(checkout: Path) -> Iterator[Run]:
 
 
 def drawn(folder: Path) -> set[str]:
-    """The secrets that ``make-env`` draws."""
+    """Return the names of the secrets that ``make-env`` generates."""
     make_env(folder / "drawn")
     return dotenv_values(folder / "drawn").keys() - {"COMPOSE_PROFILES", "GONGYUE_SIGN_IN_ORIGINS"}
 
@@ -73,7 +73,7 @@ def test_the_manual_has_a_row_for_every_secret(tmp_path: Path) -> None:
         for name in type(kind).model_fields
         if isinstance(getattr(kind, name), SecretStr)
     }
-    # the passwords in these URLs are settings of their own
+    # The passwords in these URLs are separate settings.
     secrets = {name for name in settings if not name.endswith(("BROKER_URL", "DATABASE_URL"))}
     assert "NOTIFICATIONS_SMTP_URL" in secrets
     rows = re.findall(r"^\| [^|`]*`…?([A-Z_]+)` \|", MANUAL, re.M)
@@ -113,7 +113,7 @@ def test_secrets_are_replaced_also_after_a_failure_half_way(
 def check_replaced(
     before: Mapping[str, str | None], after: Mapping[str, str | None], secrets: set[str]
 ) -> None:
-    """Fail unless all passwords are new, and all new keys stand before the old ones."""
+    """Assert that all passwords were replaced and that each new key was prepended to the old keys."""
     assert {name for name in before if after[name] != before[name]} == secrets
     for name in secrets:
         new, _, old = str(after[name]).partition(",")
@@ -137,7 +137,7 @@ def test_servers_of_your_own_keep_their_passwords(tmp_path: Path) -> None:
     file.write_text("\n".join([SETTINGS, *own, "GONGYUE_BROKER_URL=amqps://mq/gongyue"]))
     assert make_env(file).returncode == 0
     before = dotenv_values(file)
-    with Machine() as machine:  # its Compose ends at once: this checkout has nothing to build
+    with Machine() as machine:  # Compose exits immediately: this checkout has nothing to build
         machine.run(NEW_SECRETS, folder=tmp_path)
     keys = {"CASES_RECEIPT_KEY", "NOTIFICATIONS_LOG_KEYS", "NOTIFICATIONS_WEBHOOK_KEYS"}
     check_replaced(before, dotenv_values(file), keys)

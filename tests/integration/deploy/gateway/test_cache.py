@@ -1,4 +1,4 @@
-"""The gateway caches what everyone may read, and nothing else."""
+"""The gateway caches public responses only."""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 
 class Counted:
-    """The services, with a count of their requests."""
+    """ASGI middleware that counts requests."""
 
     def __init__(self, app: ASGIApp) -> None:
         self._app = app
@@ -41,7 +41,7 @@ async def gateway(app: ASGIApp, **options: Any) -> AsyncIterator[httpx.AsyncClie
 
 
 def without_rules_for_tokens(configuration: str) -> str:
-    """A wrong configuration, which caches every response for everyone."""
+    """Break the gateway configuration so that it caches every response for all callers."""
     rules = ("proxy_cache_bypass", "proxy_no_cache")
     lines = [line for line in configuration.splitlines() if not line.strip().startswith(rules)]
     everything = (
@@ -51,14 +51,14 @@ def without_rules_for_tokens(configuration: str) -> str:
 
 
 async def mixed_up(world: World, http: httpx.AsyncClient) -> AsyncIterator[str]:
-    """The paths at which a caller gets another response from the gateway than from the services."""
+    """Yield the paths for which the gateway returns a different response than the services do."""
     for operation in READS:
         read = await REQUESTS[operation](world)
         if read.method != "GET":
             continue
         for who in (Who.PUBLIC, read.by, Who.PUBLIC):
             before, cached, after = None, None, seen(await world.send(read, by=who))
-            while before != after:  # background workers change some resources meanwhile
+            while before != after:  # retry, because background workers change some resources
                 before, cached = after, seen(await through(http, world, read, who))
                 after = seen(await world.send(read, by=who))
             if cached != before:
@@ -66,12 +66,12 @@ async def mixed_up(world: World, http: httpx.AsyncClient) -> AsyncIterator[str]:
 
 
 async def through(http: httpx.AsyncClient, world: World, read: Request, who: Who) -> httpx.Response:
-    """The gateway's response to ``read`` if ``who`` sends it."""
+    """Send ``read`` through the gateway as the caller ``who``."""
     return await http.get(read.path, headers={**read.headers, **world.headers(who, read.own)})
 
 
 def seen(answer: httpx.Response) -> tuple[int, Any]:
-    """The parts of a response that depend on the caller."""
+    """Return the status and body of a response, without the fields that differ on every request."""
     if answer.headers["content-type"].endswith("json"):
         body = answer.json()
         body.pop("request_id", None)
@@ -108,7 +108,7 @@ async def test_a_flood_from_one_address_is_refused(world: World) -> None:
         assert flood
         assert flood[0].headers["retry-after"] == "1"
         assert flood[0].json()["title"] == "Too Many Requests"
-        elsewhere = {"X-Forwarded-For": "203.0.113.7"}  # believed only from a private network
+        elsewhere = {"X-Forwarded-For": "203.0.113.7"}  # trusted only from a private network
         assert (await http.get("/v1/register", headers=elsewhere)).status_code == 429
 
 
@@ -123,5 +123,5 @@ async def test_a_malformed_request_line_gets_a_400(world: World) -> None:
 
 
 def one_request_per_second(configuration: str) -> str:
-    """A stricter limit than that of the deployment."""
+    """Lower the gateway's rate limit to one request per second."""
     return configuration.replace("rate=100r/s", "rate=1r/s").replace("burst=1000 ", "")

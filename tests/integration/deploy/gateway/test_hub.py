@@ -1,4 +1,4 @@
-"""The hub behind the gateway: one documentation and one readiness check for all services."""
+"""The hub behind the gateway serves combined API docs and a combined readiness check for all services."""
 
 import re
 from collections.abc import AsyncIterator
@@ -59,7 +59,7 @@ async def running_hub() -> AsyncIterator[httpx.AsyncClient]:
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
 async def hub() -> AsyncIterator[httpx.AsyncClient]:
-    """One hub for all tests, because it takes seconds to write the documentation."""
+    """A hub shared by all tests, because generating the API docs takes seconds."""
     async with running_hub() as http:
         yield http
 

@@ -1,4 +1,4 @@
-"""The limits of the gateway stop floods, and neither offices nor the pages."""
+"""The gateway's rate limits stop floods without blocking users who share an address, or the web portal."""
 
 import asyncio
 from collections import Counter
@@ -23,19 +23,19 @@ APP = Starlette(routes=[Route("/{path:path}", answer, methods=["GET", "POST"])])
 
 
 def near(configuration: str) -> str:
-    """A strict limit, and this machine counts as a private network."""
+    """Set a strict rate limit and make the gateway trust localhost as a private network."""
     return one_request_per_second(configuration).replace("10.0.0.0/8", "127.0.0.0/8")
 
 
 def one_sign_in_per_minute(configuration: str) -> str:
-    """A stricter limit for signing in."""
+    """Lower the sign-in rate limit to one request per minute."""
     return configuration.replace("rate=10r/s", "rate=1r/m").replace("burst=600 ", "")
 
 
 async def statuses(
     http: httpx.AsyncClient, many: int, method: str = "GET", path: str = "/", **headers: str
 ) -> Counter[int]:
-    """The statuses of so many requests, twenty at a time."""
+    """Send ``many`` requests, twenty at a time, and count the status codes."""
     places = asyncio.Semaphore(20)
 
     async def ask() -> int:

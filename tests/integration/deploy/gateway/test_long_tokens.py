@@ -1,4 +1,4 @@
-"""The gateway lets long access tokens pass."""
+"""The gateway accepts long access tokens."""
 
 import pytest
 from starlette.applications import Starlette
@@ -13,7 +13,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 
 async def signed_in(request: Request) -> Response:
-    """Sets the cookies of the longest token that the API accepts. Returns the number of cookies it got."""
+    """Set the cookies for the longest token that the API accepts, and respond with the number of cookies received."""
     response = Response(str(len(request.cookies)))
     for name in TOKEN_COOKIES:
         response.set_cookie(name, "a" * PIECE, httponly=True)

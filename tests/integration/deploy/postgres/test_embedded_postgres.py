@@ -50,7 +50,7 @@ def long() -> Iterator[Path]:
 
 @pytest.fixture
 def other() -> Iterator[Callable[..., tuple[subprocess.Popen[str], str]]]:
-    """Starts a server in another process. Returns the process and the URL of the server."""
+    """A function that starts a server in another process and returns the process and the server's URL."""
     processes = []
 
     def start(*arguments: str | Path) -> tuple[subprocess.Popen[str], str]:

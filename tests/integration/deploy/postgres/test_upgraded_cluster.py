@@ -1,4 +1,4 @@
-"""Data folders of older major versions of PostgreSQL, opened by the newest one in the wheel."""
+"""Upgrading data folders from older major versions of PostgreSQL to the newest version in the wheel."""
 
 import asyncio
 import os
@@ -44,7 +44,7 @@ EmbeddedPostgres(Path(sys.argv[1]), durable=False).start()
 
 
 class OldPostgres:
-    """A server of the oldest major version in the wheel, for the same folder as an ``EmbeddedPostgres``."""
+    """A server of the oldest major version in the wheel, using the same folder layout as ``EmbeddedPostgres``."""
 
     def __init__(self, data):
         self.home = persistent_home(data)
@@ -58,7 +58,7 @@ class OldPostgres:
 
     def __enter__(self):
         self.account.mkdir(self.cluster)
-        # The provider of the locale that the embedded server uses exists since version 17.
+        # The embedded server's locale provider is only available from version 17.
         locale = ["--encoding=UTF8", "--locale=C", "--username=postgres", "--auth=trust"]
         self.run("initdb", *locale, "--no-sync", "-D", self.cluster)
         self.sockets = make_sockets(self.home, self.account)
@@ -67,7 +67,7 @@ class OldPostgres:
         return self
 
     def __exit__(self, *_):
-        # A crash: the upgrade must also recover what is only in the write-ahead log.
+        # Simulate a crash: the upgrade must also recover data that is only in the write-ahead log.
         self.control("stop", "--mode=immediate")
         remove_sockets(self.home)
 
@@ -93,7 +93,7 @@ def data(tmp_path):
 
 @pytest.fixture(scope="module")
 def written(tmp_path_factory):
-    """A data folder of the oldest version with an application for membership, and where that can be read."""
+    """A folder with oldest-version data holding one membership application, plus the application's URL and JSON."""
     folder = tmp_path_factory.mktemp("written")
     with OldPostgres(folder / "data") as server:
         answer = asyncio.run(apply(prepare(server, port=0, keys=folder / "keys")))
@@ -103,7 +103,7 @@ def written(tmp_path_factory):
 
 @pytest.fixture
 def copied(written, data):
-    """A copy of that data folder."""
+    """A copy of the oldest-version data folder."""
     home = persistent_home(data)
     cluster = written[0] / "data" / "pgdata"
     subprocess.run(["cp", "--archive", cluster, home], check=True)
@@ -126,7 +126,7 @@ def major_of(cluster):
 
 
 def check_rows(server, written):
-    """The suite works on the server's data, which contain the application."""
+    """Assert that the services start on the server's data and return the stored application."""
     folder, location, application = written
     suite = prepare(server, port=0, keys=folder / "keys")
     ready, answer = asyncio.run(read(suite, httpx.URL(location).path))
@@ -142,7 +142,7 @@ async def read(suite, path):
 def test_data_of_an_older_version_are_upgraded_also_after_a_killed_attempt(
     written, copied, data, capfd
 ):
-    (copied / f"pgdata-{OLD}").mkdir()  # from an upgrade before
+    (copied / f"pgdata-{OLD}").mkdir()  # left by an earlier upgrade
     command = [sys.executable, "-c", START, data]
     with subprocess.Popen(command, env={"PYTHONPATH": os.pathsep.join(sys.path)}) as process:
         asyncio.run(eventually(lambda: begun(copied / "pgdata.upgrade/pgdata")))

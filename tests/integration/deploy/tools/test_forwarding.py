@@ -1,4 +1,4 @@
-"""``gongyue webhooks listen --forward-to`` between a server and a program that fail in turn."""
+"""``gongyue webhooks listen --forward-to`` when the server or the receiving program fails."""
 
 import asyncio
 import json
@@ -35,7 +35,7 @@ def page(number: int) -> Reply:
 async def forwarded(
     pages: Sequence[Reply], answers: Sequence[Reply], *options: str
 ) -> tuple[Result, list[Received], list[Received]]:
-    """Run the command until it ends. Returns its result, and the requests to the server and to the program."""
+    """Run the command until it exits. Return its result and the requests that the server and the program received."""
     server_says, program_says = iter(pages), iter(answers)
     async with (
         receiving(lambda _: next(server_says)) as server,

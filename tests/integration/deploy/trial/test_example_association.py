@@ -1,4 +1,4 @@
-"""The example association of ``gongyue up --demo``, used as a visitor does: by its pages and its commands."""
+"""The example association of ``gongyue up --demo``, tested through its pages and commands."""
 
 import asyncio
 import json
@@ -63,7 +63,7 @@ def now_in(visitor: httpx.Client) -> datetime:
 
 
 def keep_closed(data: Path) -> None:
-    """What a month does: the last note of the time gets older, and the machine's clock takes the procedure clock along."""
+    """Simulate a month of downtime: backdate the last-opened timestamp and advance the procedure clock."""
     mark = data / "postgres" / "pgdata" / "gongyue-example.json"
     kept = json.loads(mark.read_text())
     mark.write_text(json.dumps({**kept, "open_at": kept["open_at"] - CLOSED.total_seconds()}))
@@ -123,7 +123,7 @@ def the_recount_holds(visitor: httpx.Client) -> None:
 def test_everybody_has_a_task_after_a_month_and_in_a_fresh_example(
     data: Path, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
-    """One story, because each example takes half a minute."""
+    """A single scenario, because each example association takes half a minute to create."""
     copy_example(data, tmp_path_factory)
     with running(data, "--demo", is_killed=True) as visitor:
         assert "is in use by process" in refusal_of_fresh(data)
@@ -142,7 +142,7 @@ def test_everybody_has_a_task_after_a_month_and_in_a_fresh_example(
         everybody_has_a_task(visitor)
         before = now_in(visitor)
     keep_closed(data)
-    with running(data) as visitor:  # from here on, people may enter real data
+    with running(data) as visitor:  # without --demo, users may enter real data
         assert now_in(visitor) > before + CLOSED
         assert "Try this" not in visitor.get("/en/").text
     assert "Nothing was deleted" in refusal_of_fresh(data)

@@ -54,7 +54,7 @@ def data(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 def serving(
     data: Path, port: int, program: Sequence[str] = GONGYUE
 ) -> "Iterator[subprocess.Popen[str]]":
-    """Start the command and wait until the suite is ready. Kills the command after the block."""
+    """Start ``gongyue up``, wait until it is ready, and kill it on exit from the block."""
     command = [sys.executable, *program, "up", "--port", str(port), "--data", str(data)]
     with (
         (data.parent / "errors").open("w") as errors,
@@ -79,10 +79,10 @@ def wait_until(is_true: Callable[[], bool]) -> None:
 
 
 def is_ready(port: int) -> bool:
-    """True if the suite is ready."""
     try:
         url = f"http://127.0.0.1:{port}/readyz"
-        return httpx.get(url, verify=False, trust_env=False).is_success  # loads no certificates
+        # Verify=False avoids loading certificates.
+        return httpx.get(url, verify=False, trust_env=False).is_success
     except httpx.TransportError:
         return False
 

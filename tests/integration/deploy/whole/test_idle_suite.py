@@ -1,4 +1,4 @@
-"""A suite without requests leaves its databases alone: polling would cost electricity and money all day."""
+"""Idle services do not poll their databases, which would waste power and money all day."""
 
 import asyncio
 

@@ -1,4 +1,4 @@
-"""A suite in one process in which people sign in by e-mail is no demonstration."""
+"""A single-process deployment with e-mail sign-in creates no demo accounts."""
 
 import asyncio
 import csv

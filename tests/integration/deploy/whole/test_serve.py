@@ -1,4 +1,4 @@
-"""``gongyue serve`` as a real process in production mode. The tests are the proxy in front of it."""
+"""``gongyue serve`` as a real process in production mode. The tests act as its reverse proxy."""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -34,7 +34,7 @@ async def mails() -> AsyncIterator[Mailbox]:
 async def server(
     mails: Mailbox, tmp_path_factory: pytest.TempPathFactory
 ) -> AsyncIterator[SmallServer]:
-    """It is started before PostgreSQL, and with the address of a broker that somebody has left in the settings."""
+    """A server that is started before PostgreSQL, with a leftover broker URL in its settings."""
     with small_server(tmp_path_factory.mktemp("serve"), mails.url) as server:
         server.postgres.kill()
         server.start(GONGYUE_BROKER_URL="amqp://user:secret@127.0.0.1:1/")
@@ -80,7 +80,8 @@ async def test_after_a_kill_and_a_crash_of_postgresql_a_representative_reads_a_c
 ) -> None:
     async with server.client() as http, httpx.AsyncHTTPTransport() as wire:
         async with connected(server.postgres.url("notifications")) as held, held.transaction():
-            await held.execute("LOCK TABLE incoming_events")  # so events are on their way
+            # So that events are in flight at the kill.
+            await held.execute("LOCK TABLE incoming_events")
             path = await visitors.begin_import(server, http, MEMBERS)
             await visitors.finish_import(server, http, path)
             server.kill()
@@ -88,7 +89,7 @@ async def test_after_a_kill_and_a_crash_of_postgresql_a_representative_reads_a_c
         await server.ready()
         await visitors.issue_circular(server, http, MEMBERS)
         async with connected(server.postgres.url()) as administrator:
-            await administrator.execute("CHECKPOINT")  # this server does not wait for the disk
+            await administrator.execute("CHECKPOINT")  # this test server does not sync to disk
         server.postgres.kill()
         assert (await http.get("/readyz")).status_code == 503
         server.postgres.start()

@@ -1,4 +1,4 @@
-"""From an application to membership."""
+"""The membership application process, from submission to signature."""
 
 import asyncio
 
@@ -31,7 +31,7 @@ async def test_signing_the_instrument_makes_the_unit_a_member(office: Office) ->
 
 
 async def test_a_stranger_cannot_keep_a_company_out(office: Office) -> None:
-    """Anyone can apply in the name of a company. The approval of the right application closes the others."""
+    """Anyone can apply in a company's name. Approving the genuine application closes the others."""
     unit = office.unit()
     strangers = [office.app.as_(f"stranger {n}") for n in range(3)]
     squatting = await asyncio.gather(
@@ -94,7 +94,7 @@ async def test_an_applicant_can_answer_what_is_missing(office: Office) -> None:
 async def test_a_subject_that_contains_a_member_id_gets_no_answer_of_that_member(
     office: Office,
 ) -> None:
-    """Stored answers are looked up by caller and key."""
+    """Idempotent responses are stored by caller and key, so two different callers must never collide."""
     unit = await office.member()
     key = {"Idempotency-Key": "one"}
     answers = [
@@ -273,7 +273,7 @@ async def test_registrar_cannot_handle_an_application_to_which_they_are_a_party(
 
 
 async def test_approval_needs_the_current_version_of_the_application(office: Office) -> None:
-    """Without If-Match the answer is 428, with an old version 412."""
+    """The response is 428 without ``If-Match``, and 412 with an outdated version."""
     application = await office.apply(office.unit())
     path = path_of(application)
     problem = await office.registrar.post(f"{path}/approval", expect=428)
@@ -324,7 +324,7 @@ async def test_callers_list_their_own_applications_and_the_registrar_lists_all(
 
 
 async def test_application_shows_the_review_term_and_its_rule(office: Office) -> None:
-    """The review term is 30 days (Art. 28). The review is overdue from day 31 on."""
+    """The review period is 30 days (Art. 28). The review is overdue from day 31."""
     application = await office.apply(office.unit())
     assert application["review_basis"] == {
         "rule": "application.review_term",

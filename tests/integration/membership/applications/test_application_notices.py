@@ -1,4 +1,4 @@
-"""Applicants hear by e-mail what happens to their application, and the registrars what waits for them."""
+"""Events that notify applicants of their application's progress, and registrars of applications awaiting review."""
 
 from datetime import date, timedelta
 from typing import Any
@@ -11,7 +11,7 @@ NEWS = ApplicationAdvanced, ApplicationWaits
 
 
 async def stages(office: Office) -> list[str]:
-    """What was announced about applications, in order."""
+    """Return the stages of all published application events, in order."""
     return [event.data["stage"] for event in await office.announced(*NEWS)]
 
 

@@ -1,4 +1,4 @@
-"""Return of a former member: a new period on the same record, without the old mandates."""
+"""A former member rejoins: it gets a new membership period on the same record, without its old mandates."""
 
 from typing import Any
 
@@ -43,7 +43,9 @@ async def test_returning_unit_gets_a_new_period_on_its_old_record(office: Office
 
 
 async def test_plans_of_an_earlier_membership_have_no_effect(office: Office) -> None:
-    """A unit announces a new name, leaves before that day, and comes back under its old name with a new address."""
+    """A unit schedules a name change, leaves before it takes effect, and rejoins under its old name with a new
+    address.
+    """
     unit = await office.member(office.unit("老字号公司"))
     today = await office.today()
     planned = {"legal_name_zh": "新字号公司", "valid_from": f"{today + 30 * DAY}"}
@@ -161,7 +163,7 @@ async def test_a_founding_gives_no_stranger_a_unit_that_had_left(office: Office)
 async def test_an_application_ends_if_a_correction_gives_its_identifier_to_a_member(
     office: Office,
 ) -> None:
-    """Else its applicant could sign when that member has left, and get its record."""
+    """Otherwise the applicant could sign after that member has left, and take over its record."""
     await one_registrar_decides(office)
     member, other = await office.member(), office.unit()
     approved = await office.approved(other)

@@ -1,4 +1,4 @@
-"""A refusal that is corrected or taken back stays in the record."""
+"""Corrected and reversed refusals remain in the application's history."""
 
 import pytest
 

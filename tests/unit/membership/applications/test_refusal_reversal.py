@@ -1,4 +1,4 @@
-"""A refusal that is taken back opens no way around the other rules."""
+"""Reopening a refused application cannot be used to bypass other rules."""
 
 import pytest
 

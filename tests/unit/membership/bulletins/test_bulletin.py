@@ -1,4 +1,4 @@
-"""Bulletins."""
+"""Scheduling and contents of bulletins, the published lists of register changes."""
 
 from dataclasses import fields
 from datetime import date
@@ -68,7 +68,7 @@ def test_the_rulebook_sets_the_period_which_cannot_be_empty() -> None:
 
 
 def movement(version: int, kind: MovementKind, on: date) -> Movement:
-    """A movement of a unit."""
+    """Build a register change for a sample unit."""
     return Movement(version, kind, on, f"mem_{version}", "甲公司", "A Co.")
 
 
@@ -94,7 +94,7 @@ def test_an_edition_contains_the_sorted_movements_of_its_days_and_their_counts()
 
 
 def test_a_bulletin_does_not_say_why_a_unit_ceased() -> None:
-    """Art. 23, 28."""
+    """The reason for a termination is not published (Art. 23, 28)."""
     assert [kind.value for kind in MovementKind] == ["joined", "ceased", "renamed"]
     assert not {field.name for field in fields(Movement)} & {"reason", "ending", "ground", "case"}
 

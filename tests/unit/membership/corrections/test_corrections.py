@@ -1,4 +1,4 @@
-"""The entry of a member that came from a list is put right by two registrars."""
+"""Correcting an imported member's register entry, with two-person approval."""
 
 from dataclasses import replace
 from datetime import date, timedelta
@@ -29,14 +29,14 @@ LISTED = date(2005, 3, 9)
 
 
 def listed() -> Member:
-    """A unit that a list made a member."""
+    """Build a member that was imported from a list."""
     unit = Member("mem_1", IDENTIFIER)
     unit.accede("per_1", AccessionBasis.IMPORT, moment(), from_day=LISTED, particulars=PARTICULARS)
     return unit
 
 
 def correction(**right: object) -> Correction:
-    """What the first registrar wants to put right."""
+    """Build a correction submitted by the first registrar."""
     return replace(Correction("form 31", REGISTRAR), **right)
 
 

@@ -1,4 +1,4 @@
-"""Confirmed, contested and reversed endings, without a service."""
+"""Domain rules for confirming, contesting and reversing terminations."""
 
 from dataclasses import replace
 from datetime import date
@@ -22,7 +22,7 @@ OBJECTION = Objection("mem_1", "我单位仍在经营。")
 
 
 def dissolving(on: date | None = None) -> Member:
-    """A unit whose dissolution the first registrar has entered."""
+    """Build a member whose dissolution has been recorded but not yet confirmed."""
     unit = member()
     act = RegisteredAct("2026-118", on, FIRST, objection_term=Wait(Term(days=10)))
     dissolve(unit, "end_1", act, None, [], moment())
@@ -49,7 +49,7 @@ def test_a_day_that_the_registrar_names_can_be_later_but_not_earlier_than_the_te
 
 
 def test_an_ending_announced_without_a_registrar_takes_effect_unless_a_unit_objects() -> None:
-    """Those that were announced before endings were confirmed."""
+    """Terminations announced before confirmation was required have no ``entered_by``."""
     unit = dissolving()
     unit.pending = [replace(unit.pending[0], entered_by=None)]
     assert unit.due_at is not None

@@ -1,4 +1,4 @@
-"""Two cases cancel one membership, and a cancellation waits for its case (Art. 23)."""
+"""Multiple cancellations of one membership, and stayed or annulled cancellations (Art. 23)."""
 
 from datetime import datetime
 

@@ -1,4 +1,4 @@
-"""An ending that was a mistake is reversed, but no unit escapes an expulsion in this way."""
+"""Reversing a mistaken termination, which must not let a unit evade an expulsion."""
 
 import pytest
 

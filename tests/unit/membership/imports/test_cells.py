@@ -1,4 +1,4 @@
-"""What people and spreadsheet programs write into the cells of a list."""
+"""Parsing the cell values of an imported member list."""
 
 from datetime import date
 
@@ -75,7 +75,7 @@ def test_the_protection_from_a_spreadsheet_program_is_no_part_of_a_text(
 def test_a_number_is_a_text_only_where_it_cannot_have_lost_digits(
     column: str, cell: Cell, text: str | Problem
 ) -> None:
-    """The telephone number 010 6234 5678 has lost its first zero."""
+    """Stored as a number, the phone number 010 6234 5678 loses its leading zero."""
     assert text_of(column, cell) == text
 
 
@@ -91,7 +91,7 @@ def test_sectors_are_separated_in_every_usual_way(text: str) -> None:
 @pytest.mark.parametrize("encoding", ["gb18030", "cp1252"])
 @pytest.mark.parametrize("name", ["张磊", "北京澄岚网络科技有限公司", "欧阳明月"])
 def test_garbled_names_do_not_replace_good_ones(name: str, encoding: str) -> None:
-    """Excel and LibreOffice open a CSV file without byte order mark in the encoding of their country."""
+    """Excel and LibreOffice open a CSV file that has no byte order mark in the locale's default encoding."""
     garbled = name.encode().decode(encoding, "replace")
     assert text_of("legal_name_zh", garbled) == Problem("legal_name_zh", GARBLED)
     assert text_of("legal_name_zh", name) == name

@@ -1,4 +1,4 @@
-"""A member list that came back with changes."""
+"""Re-importing an exported member list that has been edited."""
 
 from dataclasses import replace
 from datetime import date
@@ -20,7 +20,7 @@ SECTORS = {"access_service": "access_service", "接入服务": "access_service"}
 
 
 def read(*rows: tuple[Cell, ...]) -> list[object]:
-    """The values of the rows, or their problems."""
+    """Return each row's problems, or its values if it has no problems."""
     units = listed_units(found_table(list(enumerate(rows, start=1))), SECTORS)
     return [[str(p) for p in unit.problems] or unit.values for unit in units]
 

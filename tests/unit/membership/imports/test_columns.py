@@ -1,4 +1,4 @@
-"""Finding the table in a file, and what its columns mean."""
+"""Locating the table in an imported file and recognizing its column headers."""
 
 import pytest
 
@@ -59,7 +59,7 @@ def test_a_column_without_a_name_is_left_out_by_its_place_if_it_has_values() -> 
 
 
 def test_a_unit_above_the_column_names_is_not_lost() -> None:
-    """A list that was sorted with its header has it somewhere in the middle."""
+    """Sorting a list together with its header row moves the header into the middle."""
     table = found_table([(1, ROW), (2, ("单位名称", "信用代码", "备注")), (3, ROW)])
     assert table.problems == (Problem(None, MEMBER_ABOVE),)
 

@@ -1,4 +1,4 @@
-"""Lists as offices keep them: with columns of their own, and with gaps."""
+"""Importing member lists that have custom columns or missing values."""
 
 from collections.abc import Sequence
 from datetime import date

@@ -1,4 +1,4 @@
-"""Member lists as people save them. The files in the shared data folder stand for kinds."""
+"""Importing member lists in common file formats, using the samples in the shared data folder."""
 
 import json
 from typing import Any
@@ -21,13 +21,13 @@ KEYS = {"legal_name_zh", "legal_name_en", "legal_representative", "contact_email
 
 
 def read(data: bytes) -> list[CheckedRow]:
-    """The result of each row of a file."""
+    """Parse a file and return its validated rows."""
     rows = list(filled_rows(READERS[media_type_of(data)](data, [])))
     return list(checked_rows(found_table(rows), TODAY, KNOWN))
 
 
 def shown(row: CheckedRow) -> dict[str, str]:
-    """An entry, as the expected results have it."""
+    """Convert a row's entry to the format of ``expected.json``."""
     assert row.entry, row.problems
     particulars = row.entry.particulars
     return {

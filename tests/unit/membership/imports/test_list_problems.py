@@ -1,4 +1,4 @@
-"""What people read about the problems of a list."""
+"""User-facing messages for validation errors in a member list."""
 
 import pytest
 

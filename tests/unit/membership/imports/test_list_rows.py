@@ -1,4 +1,4 @@
-"""Workbooks with rows that are no units, merged cells and days as numbers."""
+"""Importing workbooks with non-member rows, merged cells and numeric dates."""
 
 from collections.abc import Sequence
 from datetime import date

@@ -194,7 +194,7 @@ def test_a_missing_closing_quote_is_reported_for_the_row_where_it_starts() -> No
 
 
 def test_a_stray_quotation_mark_never_mixes_two_names() -> None:
-    """Without a check, the row would have as many columns as the others, because the English name contains a comma."""
+    """The English name contains a comma, so the malformed row would still have the right number of columns."""
     quoted = GOOD.replace("A Co.", '"A Co., Ltd."')
     assert problems(HEADER, OTHER, f'"{quoted}') == {3: [STRAY_QUOTE]}
     assert problems(HEADER, GOOD.replace("甲公司", '甲公司"')) == {

@@ -1,4 +1,7 @@
-"""Thirty lists as offices keep them. A model made them and their results without seeing the reader."""
+"""Importing thirty realistic member lists.
+
+A model generated the lists and their expected results without seeing the parser.
+"""
 
 import json
 from datetime import date

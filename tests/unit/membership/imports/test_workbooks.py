@@ -46,12 +46,12 @@ def read(data: bytes) -> list[NumberedCells]:
 
 
 def check(data: bytes) -> list[CheckedRow]:
-    """The result of each row of a list in a workbook."""
+    """Parse a workbook and return its validated rows."""
     return list(checked_rows(found_table(list(filled_rows(workbook_rows(data)))), TODAY, KNOWN))
 
 
 def refusal(data: bytes) -> str:
-    """The reason why a file cannot be read."""
+    """Assert that the file is rejected, and return the reason."""
     with pytest.raises(MemberListUnreadable) as refused:
         read(data)
     return str(refused.value.facts["reason"])
@@ -134,7 +134,7 @@ def test_a_formula_counts_as_its_stored_value() -> None:
 
 
 def test_lists_on_several_visible_sheets_are_refused() -> None:
-    """The second one would be missing in the register, and nobody would notice."""
+    """Otherwise the members on the second sheet would be silently omitted from the register."""
     for rows in ([COLUMNS, OTHER_ROW], [OTHER_ROW]):
 
         def shaped(book: Workbook, rows: Any = rows) -> None:

@@ -14,7 +14,7 @@ CODE = "7Q0M1-ABCDE-FGHJK-MNPQR-STVWX-Y"
 
 
 def code(released_by: Subject | None = OTHER_REGISTRAR) -> ClaimCode:
-    """A code that one registrar has just issued and another one released."""
+    """Build a claim code that one registrar has just issued and, by default, another has approved."""
     return ClaimCode(
         "clm_1",
         "mem_1",

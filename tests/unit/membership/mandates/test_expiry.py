@@ -1,4 +1,4 @@
-"""The end of a mandate is news, unless it changes nothing (Art. 26)."""
+"""A mandate's expiry triggers a notification unless it has no effect (Art. 26)."""
 
 import pytest
 

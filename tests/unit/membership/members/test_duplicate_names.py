@@ -1,4 +1,4 @@
-"""When a name that another unit has is a question (Art. 27: one unit, one vote)."""
+"""When a duplicate unit name requires confirmation (Art. 27: one unit, one vote)."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""A registrar who holds a mandate of a unit is not the second one in its affairs."""
+"""A registrar who represents a unit cannot be the second approver of actions that concern it."""
 
 from services.membership.register.domain.rules import withheld_from_concerned
 from shared.kernel.pending import OfficerIsConcerned

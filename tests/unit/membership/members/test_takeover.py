@@ -1,4 +1,4 @@
-"""A unit changes hands."""
+"""Handover of a unit to a new legal representative."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""What a change of particulars says about reaching a unit."""
+"""How changes to a unit's details affect its unreachable status."""
 
 from services.membership.members.domain.reach import Causes, Finding, finding_in
 

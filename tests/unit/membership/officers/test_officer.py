@@ -1,4 +1,4 @@
-"""Who is an officer: what the setting says, and what two officers can decide."""
+"""Officer accounts and roles, as configured in the settings and as changed by two-person approval."""
 
 from dataclasses import replace
 from typing import Any

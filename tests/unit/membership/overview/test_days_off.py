@@ -1,4 +1,4 @@
-"""An ending moves with the last day of its term, but keeps a day that was chosen or decided."""
+"""A new holiday postpones a termination whose waiting period ends on it, but not a chosen or decided date."""
 
 from dataclasses import replace
 from datetime import date, timedelta
@@ -14,7 +14,10 @@ AT = Moment(morning_of(date(2026, 11, 2), ZONE), ZONE, 1)
 
 
 def new_day(kind: Ending, days: int, notice: int = 0, case_id: str | None = None) -> date | None:
-    """Of an ending whose last day before is in ``days``, and becomes a day off."""
+    """Return a termination's new effective date if the day before it becomes a holiday, or None if it is unchanged.
+
+    The holiday is ``days`` days from today.
+    """
     off = AT.today + timedelta(days=days)
     own = (
         Entry("holidays.CN", Term(days=1), "22", "house"),

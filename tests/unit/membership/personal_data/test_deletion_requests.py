@@ -1,4 +1,4 @@
-"""What must stay of personal data, and what a request keeps of them (PIPL, Art. 47)."""
+"""Personal data that must be retained, and the data stored in a deletion request (PIPL, Art. 47)."""
 
 from datetime import UTC, date, datetime
 

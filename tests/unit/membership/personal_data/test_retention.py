@@ -1,4 +1,4 @@
-"""A term for keeping ends with its last day, and only the office sets one."""
+"""Retention periods include their last day and apply only once the association sets them."""
 
 from datetime import date
 

@@ -1,4 +1,4 @@
-"""A registrar can end the mandate of a person who has left the unit, but not alone."""
+"""Revoking the mandate of a person who has left the unit, with two-person approval."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Who may act for a member."""
+"""Mandates, which authorize representatives to act for a member."""
 
 from datetime import datetime
 

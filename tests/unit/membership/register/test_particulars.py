@@ -1,4 +1,4 @@
-"""The particulars of a member: the rules for each field, and their history."""
+"""A member's registered details (``Particulars``): field validation and change history."""
 
 import unicodedata
 from datetime import date, timedelta
@@ -168,7 +168,7 @@ def test_the_register_of_a_day_shows_the_particulars_of_that_day(day: date, vers
 
 
 def change(valid_from: date, **changes: Any) -> list[ParticularsRow]:
-    """``HISTORY`` after a change with register version 12."""
+    """Return ``HISTORY`` with ``changes`` applied as register version 12."""
     return changed(HISTORY, changes, valid_from=valid_from, today=TODAY, register_version=12)
 
 
@@ -212,7 +212,7 @@ def test_a_plan_that_was_corrected_before_its_day_never_becomes_valid() -> None:
 
 
 def test_plans_end_with_the_membership() -> None:
-    """The unit left on the last day of March, before its plan for June, and came back in May."""
+    """The unit left on 31 March, before its change scheduled for June, and rejoined in May."""
     planned = change(date(2026, 6, 1), legal_name_zh="未来公司")
     again = ParticularsRow(date(2026, 5, 1), 15, PARTICULARS)
     history = begun_anew(planned, again, date(2026, 3, 31))

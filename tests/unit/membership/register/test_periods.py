@@ -1,4 +1,4 @@
-"""Accession, return, and the annulment of a cancellation."""
+"""Membership periods: joining, rejoining, and annulling a cancellation."""
 
 from datetime import UTC, date, datetime
 
@@ -44,12 +44,12 @@ NEVER_CEASED = Annulment("cas_1", AnnulmentOutcome.NEVER_CEASED)
 
 
 def readmitted(day: date | None) -> Annulment:
-    """An annulment that readmits the unit from ``day``."""
+    """Return an annulment that readmits the unit from ``day``."""
     return Annulment("cas_1", AnnulmentOutcome.READMITTED, day)
 
 
 def cancelled_member() -> Member:
-    """A unit whose membership was cancelled in a case."""
+    """Return a unit whose membership was canceled in a violation case."""
     unit = member()
     unit.decide_cancellation("end_1", cancellation(), moment(NOW + HOUR, 2))
     return unit

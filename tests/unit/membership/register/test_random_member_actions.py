@@ -1,4 +1,7 @@
-"""Random sequences of actions on a member. At most one period runs, and no period ends twice."""
+"""Stateful tests that run random sequences of actions on a member.
+
+At most one membership period is open at a time, and no period ends twice.
+"""
 
 from collections import Counter
 from collections.abc import Callable
@@ -58,16 +61,19 @@ class MemberLife(RuleBasedStateMachine):
         self.ended: Counter[str] = Counter()
 
     def fresh(self, prefix: str) -> str:
-        """An id not used before."""
+        """Return a new unique id."""
         return f"{prefix}_{next(self.numbers)}"
 
     @property
     def at(self) -> Moment:
-        """The current moment."""
+        """The simulated time and the next register version."""
         return moment(self.now, 1 + self.opened.total() + self.ended.total())
 
     def attempt(self, verb: Callable[[], tuple[Fact, ...]]) -> None:
-        """Call ``verb``. If it is refused, the member must be unchanged."""
+        """Run an action and count the periods that it opens and ends.
+
+        A rejected action must leave the member unchanged.
+        """
         before = deepcopy(self.unit)
         try:
             facts = verb()
@@ -115,7 +121,7 @@ class MemberLife(RuleBasedStateMachine):
         )
 
     def act(self, days: int | None) -> RegisteredAct:
-        """An official act that takes effect in ``days`` days."""
+        """Return the official record of a merger or dissolution that takes effect in ``days`` days."""
         day = None if days is None else self.at.today + timedelta(days=days)
         return RegisteredAct("2026-118", day)
 

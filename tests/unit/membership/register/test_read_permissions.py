@@ -1,4 +1,4 @@
-"""What a system may read, and what the holder of a mandate may do (Art. 24)."""
+"""The read permission of machine mandates, and the effective scopes of a mandate (Art. 24)."""
 
 import pytest
 

@@ -59,7 +59,7 @@ MemberVerb = Callable[[Member, st.DataObject], object]
 
 
 def in_state(status: ApplicationStatus, *, accepts_rules: bool = True) -> Application:
-    """An application in ``status``; the registrar took part in an earlier cancellation."""
+    """Return an application in ``status`` whose registrar took part in an earlier cancellation."""
     applied = application(accepts_rules=accepts_rules)
     applied.cancellation_deciders = frozenset({REGISTRAR})
     applied.status = status

@@ -1,4 +1,4 @@
-"""The head of the register, and the days for which it can be read."""
+"""The register's hash chain head, and the dates for which the register can be queried."""
 
 from datetime import UTC, date, datetime
 

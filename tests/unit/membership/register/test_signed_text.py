@@ -1,4 +1,4 @@
-"""Which accession says what a unit has signed (Art. 26)."""
+"""Finding the membership period in which a unit last signed the convention (Art. 26)."""
 
 from datetime import UTC, datetime
 

@@ -1,4 +1,4 @@
-"""The association's seal, and its name in e-mail."""
+"""Validation of the association's emblem (``seal``), and its name and signature in e-mails."""
 
 from email import message_from_bytes, policy
 from email.header import decode_header, make_header

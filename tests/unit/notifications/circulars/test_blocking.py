@@ -1,4 +1,4 @@
-"""What remains of a text or a file that was sent by mistake."""
+"""Blocking a circular's text or attachment that was sent by mistake."""
 
 from datetime import UTC, datetime
 

@@ -134,7 +134,7 @@ def test_issue_sets_number_and_register_version() -> None:
 
 
 def test_acknowledgement_deadline_names_its_rule() -> None:
-    """The term is 10 days. The day of issue does not count."""
+    """The time limit is 10 days, not counting the day of issue."""
     deadline = issue(draft()).acknowledge_by
     assert deadline is not None
     assert deadline.on == date(2026, 3, 20)
@@ -158,7 +158,7 @@ def test_circular_cannot_be_issued_with_an_empty_roster() -> None:
 
 
 def test_circular_cannot_be_issued_while_the_roster_is_behind_an_earlier_notice() -> None:
-    """A roster that is being rebuilt lacks members, and an issued circular cannot be recalled."""
+    """A roster that is being rebuilt is missing members, and an issued circular cannot be recalled."""
     with pytest.raises(RosterNotReady):
         issue(draft(), replace(ROSTER, register_version=39, latest_notice_version=40))
     assert issue(draft(), replace(ROSTER, register_version=40, latest_notice_version=40))

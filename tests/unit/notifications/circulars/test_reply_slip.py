@@ -1,4 +1,4 @@
-"""Reply slips are written as plain lines, and replies must fit them."""
+"""Parsing a circular's reply slip from plain text, and validating replies against its questions."""
 
 from datetime import UTC, datetime
 

@@ -1,4 +1,4 @@
-"""Webhooks can only be sent to public IP addresses, also if an IPv4 address is embedded in an IPv6 address."""
+"""Webhooks can only be sent to public IP addresses. This includes IPv4 addresses embedded in IPv6 addresses."""
 
 from ipaddress import (
     IPv4Address,
@@ -74,7 +74,7 @@ LOOPBACK = [ip_network("127.0.0.0/8"), ip_network("::1/128")]
 
 
 def embeddings(inner: IPv4Address) -> list[IPv6Address]:
-    """IPv6 addresses that contain ``inner``: IPv4-mapped, 6to4, NAT64, and Teredo as server and as client."""
+    """Return IPv6 addresses that embed ``inner``: IPv4-mapped, 6to4, NAT64, Teredo server and Teredo client."""
     number = int(inner)
     return [
         IPv6Address(0xFFFF << 32 | number),

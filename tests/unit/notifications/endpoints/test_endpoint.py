@@ -142,7 +142,7 @@ def test_new_url_needs_an_ownership_check() -> None:
 
 
 def test_verified_endpoint_stays_entitled_to_events_until_it_is_disabled() -> None:
-    """A 410 interrupts the entitlement. It starts again with the next ownership check."""
+    """A 410 response suspends the entitlement. Re-enabling restores it if the endpoint was verified before."""
     assert not registered().is_entitled
     endpoint = active()
     endpoint.move("https://elsewhere.example/", "second", NOW + HOUR)

@@ -1,4 +1,4 @@
-"""Returned e-mail: which reasons mean that an address does not exist."""
+"""Parsing e-mail bounces, and detecting those that mean that an address does not exist."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""E-mail about notices."""
+"""The headers and body of e-mails about notices."""
 
 import re
 from dataclasses import replace
@@ -23,7 +23,7 @@ def content_of(notice: Notice) -> bytes:
 
 
 def email_of(notice: Notice, part_of: MailingList | None = None) -> EmailMessage:
-    """The e-mail about ``notice`` to one recipient, as a mail program reads it."""
+    """Return the parsed e-mail about ``notice`` for one recipient."""
     sent = addressed(content_of(notice), "a@unit.example", "1@x.example", part_of)
     read = message_from_bytes(sent, policy=policy.default)
     assert isinstance(read, EmailMessage)
@@ -80,7 +80,7 @@ def test_who_can_unsubscribe_also_learns_from_which_list() -> None:
     ],
 )
 def test_a_subject_arrives_as_it_was_written(title: str) -> None:
-    """Also at servers that refuse what RFC 2047 forbids: long encoded words, and no space between two of them."""
+    """The header must also comply with RFC 2047, because some servers reject overlong or unseparated encoded words."""
     notice = replace(issue(draft()), number="C-2027-031", title=Wording(title, None))
     header = content_of(notice).partition(b"\r\nFrom")[0]
     assert max(map(len, header.split(b"\r\n"))) <= 78

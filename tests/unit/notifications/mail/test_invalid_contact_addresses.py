@@ -1,4 +1,4 @@
-"""When a contact address counts as dead, although no mail server gave a code for it."""
+"""Detecting a dead contact address from repeated bounces that have no precise status code."""
 
 from datetime import datetime, timedelta
 from zoneinfo import ZoneInfo

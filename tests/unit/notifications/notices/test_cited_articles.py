@@ -1,4 +1,4 @@
-"""Notices cite no article that the association's text lacks."""
+"""Notices cite only articles that exist in the association's convention."""
 
 from zoneinfo import ZoneInfo
 

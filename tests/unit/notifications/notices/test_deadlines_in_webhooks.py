@@ -1,4 +1,4 @@
-"""A notice about a term gives its webhook the last day."""
+"""The webhook of a notice about a deadline includes that deadline as ``last_day``."""
 
 from datetime import date, datetime
 from typing import Any
@@ -19,7 +19,7 @@ NO_TERM = {
     *("effective_on", "leaves_on", "valid_on", "in_force_on", "joined_on", "from_day", "to_day"),
     *("confirmed_at", "erased_at", "published_at"),
 }
-"""The fields that say when something happened or begins."""
+"""Date fields that are not deadlines: they record when something happened or begins."""
 
 
 @pytest.mark.parametrize(

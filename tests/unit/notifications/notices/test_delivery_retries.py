@@ -42,26 +42,27 @@ WITHOUT_ANSWER = [
 
 
 def pause(answer: Answer, failures: int = 1, lot: float = 0) -> timedelta:
-    """The delay before the next attempt, which must exist."""
+    """Return the delay before the next attempt, and assert that there is a next attempt."""
     found = pause_after(answer, failures, now=NOW, lot=lot)
     assert found is not None
     return found
 
 
 def delay_for(retry_after: str, status: int = 503) -> timedelta:
-    """The delay after a first failure with this ``Retry-After``: 5 seconds if the header has no effect."""
+    """Return the delay after a first failure with this ``Retry-After``: 5 seconds if the header has no effect."""
     return pause(Answer.of(status, retry_after))
 
 
 def retry_times(failures: int, lots: Iterable[float]) -> list[timedelta]:
-    """When endpoints that failed at the same time are retried, one for each of ``lots``."""
+    """Return the retry delays of endpoints that failed at the same time, one for each jitter value."""
     return [pause(FAILED, failures, lot) for lot in lots]
 
 
 def crowding(due: list[timedelta], failures: int) -> float:
-    """Divide the time of the retries into buckets and return the ratio of the fullest bucket to the average.
+    """Group the retry times into buckets and return the ratio of the fullest bucket to the average.
 
-    A bucket is ten seconds, or a hundredth of the time if that is longer. In smaller buckets the result would be random.
+    A bucket is ten seconds, or a hundredth of the jitter window if that is longer. Smaller buckets would make the
+    result too noisy.
     """
     window = SCHEDULE[failures - 1] * 2 / 5
     bucket = max(BUCKET, window / 100)

@@ -1,4 +1,4 @@
-"""The types of webhooks: examples and real messages match their JSON schema."""
+"""Webhook event types: examples and real messages match their JSON schemas."""
 
 import json
 import re

@@ -1,4 +1,4 @@
-"""Each notice to a unit needs the scope with which its link can be opened (Art. 24, 26)."""
+"""A notice to a member requires the same scope as the resource that it links to (Art. 24, 26)."""
 
 import pytest
 

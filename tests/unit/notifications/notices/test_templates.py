@@ -87,13 +87,13 @@ def test_only_register_and_proposal_notices_can_be_muted() -> None:
 
 
 def test_notice_of_an_imported_convention_has_no_number() -> None:
-    """It was promulgated outside Gongyue, perhaps before there was a member."""
+    """The convention was promulgated outside Gongyue, possibly before any member existed."""
     imported = announced(amendments.ConventionPromulgated, occasion="import")
     assert announcement_of(imported, ZONE).series == ""
 
 
 def test_digest_of_an_event_leaves_out_fields_that_it_did_not_have() -> None:
-    """It is the one that the first release stored, although an event type may have more fields by now."""
+    """The digest must match the one that the first release stored, even if the event type gains fields."""
 
     class ProposalExtendedLater(amendments.ProposalExtended):
         more: str = "x"
@@ -173,7 +173,7 @@ def test_reminders_and_receipts_of_a_ballot_name_it() -> None:
 
 
 def test_notices_cite_the_article_of_the_rulebook() -> None:
-    """Another convention has its own numbers."""
+    """Other conventions number their articles differently."""
     entries = REFERENCE_RULEBOOK.entries.values()
     others = tuple(replace(entry, article="4") for entry in entries)
     background = Background(Rulebook(2, others))

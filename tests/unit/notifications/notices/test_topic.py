@@ -1,4 +1,4 @@
-"""How long people wait for the last notice on a topic."""
+"""The delay before the latest of several notices on the same topic is sent."""
 
 from datetime import timedelta
 

@@ -1,4 +1,4 @@
-"""Braces that belong to no placeholder never reach members."""
+"""Custom notice templates must not contain braces outside placeholders."""
 
 import json
 from pathlib import Path

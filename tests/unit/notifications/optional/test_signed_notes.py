@@ -1,4 +1,4 @@
-"""Signed notes: the example in the documentation of Go's package ``note``, which is the origin of the format, and damaged ones."""
+"""Signed notes, tested with the example from Go's ``note`` package, which defines the format, and corrupted copies."""
 
 import base64
 

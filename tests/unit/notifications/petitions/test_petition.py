@@ -1,4 +1,4 @@
-"""Petitions (Art. 19)."""
+"""Forwarding and answering members' petitions (Art. 19)."""
 
 from datetime import UTC, datetime
 

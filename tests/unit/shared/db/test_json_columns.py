@@ -32,7 +32,7 @@ ORDER = Order(ANN, Scope.VOTE, date(2026, 2, 28), datetime(2026, 2, 28, 16, 0, 0
 
 
 def _round_trip(kind: Any, value: Any) -> Any:
-    """``value`` after it was written to a column and read again."""
+    """Serialize ``value`` for a JSON column and return the deserialized result."""
     column, dialect = ValueJson(kind), DefaultDialect()
     write, read = column.bind_processor(dialect), column.result_processor(dialect, None)
     assert write is not None

@@ -1,4 +1,4 @@
-"""All human text is cleaned when it comes in, and exports cope with text that was stored before."""
+"""Invisible characters are removed from free-text input, and from previously stored text on export."""
 
 import io
 import zipfile
@@ -36,7 +36,7 @@ NOT_CLEANED = {
 
 
 def text_fields(kind: Any, name: str, metadata: tuple[Any, ...] = ()) -> Iterator[tuple[str, Any]]:
-    """The types of all strings in ``kind``, each with the name of its field."""
+    """Yield the field name and type of every string nested in ``kind``."""
     origin, parts = get_origin(kind), get_args(kind)
     if kind is str:
         yield name, Annotated[str, *metadata] if metadata else str
@@ -74,7 +74,7 @@ def test_every_field_that_accepts_free_text_cleans_it() -> None:
     found = {name: read_as(kind, COPIED) for name, kind in free.items()}
     assert len(found) > 100
     assert {name for name, text in found.items() if text not in ("ab", None)} == NOT_CLEANED.keys()
-    # Only accounts, which must match exactly, refuse such text.
+    # Only account names, which must match exactly, reject such text instead of cleaning it.
     assert [name for name, text in found.items() if not text and read_as(free[name], "你好")] == [
         name for name in found if name.endswith((".sub", "account"))
     ]

@@ -1,4 +1,4 @@
-"""Lists as spreadsheets."""
+"""Export of list responses as CSV and XLSX files."""
 
 import csv
 import io
@@ -45,7 +45,7 @@ class Item(BaseModel):
 def rows(
     kind: str, *items: dict[str, Any], first: tuple[str, ...] = (), released: str = ".*"
 ) -> list[list[Any]]:
-    """The cells of a table with ``items``."""
+    """Export ``items`` in the media type ``kind`` and return the file's rows, including the header."""
     table = _table(json.dumps({"items": items}).encode(), kind, Item, first, re.compile(released))
     if kind == "text/csv":
         return list(csv.reader(io.StringIO(table.decode(), newline="")))
@@ -97,7 +97,7 @@ def test_new_columns_follow_also_those_that_only_a_later_row_has() -> None:
 
 @pytest.mark.parametrize("text", ["=1+1", "911100006000373410", "#N/A", "@SUM(1)", "-1", "TRUE"])
 def test_texts_stay_texts_in_a_workbook(text: str) -> None:
-    """Excel would otherwise make numbers and formulas of them."""
+    """Excel would otherwise convert such strings to numbers or formulas."""
     sheet = openpyxl.load_workbook(io.BytesIO(as_xlsx(["name"], [[text]]))).active
     assert sheet is not None
     cell = sheet["A2"]

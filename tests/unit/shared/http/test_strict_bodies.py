@@ -103,7 +103,7 @@ async def send(
 
 
 def field(name: str, raw: str) -> bytes:
-    """A valid application in which the field ``name`` has the JSON text ``raw``."""
+    """Return an otherwise valid request body in which the field ``name`` has the raw JSON value ``raw``."""
     others = "" if name == "name" else '"name": "新浪网", '
     return f'{{{others}"{name}": {raw}}}'.encode()
 
@@ -203,7 +203,7 @@ REFUSED_FIELDS: dict[str, dict[str, list[str]]] = {
     },
     "accepts_the_rules": {"bool_type": ["1", '"yes"', '"true"']},
     "sector": {"enum": ['"oil"', "0", "true"]},
-    # instants and days
+    # timestamps and dates
     "signed_at": {
         "datetime_type": ['"2005-03-09T08:00:00"', '"2005-03-09 08:00Z"', "1e15", '"1110326400"'],
         "datetime_parsing": [

@@ -1,4 +1,4 @@
-"""Limits on how often a caller can do something."""
+"""Rate limiting per caller."""
 
 import pytest
 
@@ -7,7 +7,7 @@ from shared.kernel.errors import TooOften
 
 
 class Clock:
-    """A clock that the tests set."""
+    """A fake clock."""
 
     now = 1_000.0
 
@@ -41,7 +41,7 @@ def test_a_use_can_be_given_back() -> None:
     with pytest.raises(TooOften):
         limits.check("zhang", 1, 60)
     clock.now += 600
-    limits.give_back("zhang", 1, 60)  # this late, it is no second allowance
+    limits.give_back("zhang", 1, 60)  # a late refund does not add to a full quota
     limits.check("zhang", 1, 60)
     with pytest.raises(TooOften):
         limits.check("zhang", 1, 60)

@@ -319,7 +319,7 @@ FORMER = "https://former.test"
 
 
 async def test_people_stay_who_they_were_when_the_issuer_moves() -> None:
-    """Also if somebody names them with the present address."""
+    """The identity is also preserved if a request body names the user with the new issuer URL."""
     trusted = Issuer(ISSUER, FORMER)
     bench = Bench(issuer=trusted)
     actor = await bench.verify(bench.token(sub="u1"))
@@ -349,7 +349,10 @@ async def test_people_stay_who_they_were_when_the_issuer_moves() -> None:
 async def test_people_stay_who_they_were_when_a_provider_replaces_sign_in_by_mail(
     claims: dict[str, Any], subject: Subject
 ) -> None:
-    """Only a proved address names somebody. Who has none is new, also if others name them."""
+    """Only a verified e-mail address maps to the former identity.
+
+    A user without one gets a new identity, both in tokens and in request bodies that name the new issuer.
+    """
     trusted = Issuer(ISSUER, FORMER, claim="email", names_addresses=True)
     assert await Bench(issuer=trusted).verify(token(**claims)) == Actor(subject)
     assert SubjectBody(sub="Li@Unit.example").within(trusted).sub == "li@unit.example"

@@ -1,4 +1,4 @@
-"""The part of an agenda that a caller asks for."""
+"""Pagination and filtering of the agenda, the list of upcoming deadlines."""
 
 from datetime import UTC, datetime, timedelta
 

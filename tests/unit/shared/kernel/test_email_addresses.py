@@ -14,7 +14,7 @@ PIECES = st.text("aB9._%+'-@!#=/é\n", max_size=12)
 
 
 def is_valid_in_body(text: str) -> bool:
-    """Whether a request body may contain the address."""
+    """Check whether a request body accepts the address unchanged."""
     try:
         return BODY.validate_python(text) == text
     except ValidationError:

@@ -1,4 +1,4 @@
-"""Refusals explain themselves to people, in Chinese and English."""
+"""User-facing error messages in Chinese and English."""
 
 import re
 

@@ -1,4 +1,4 @@
-"""Headers are read in every spelling that their specifications allow."""
+"""HTTP headers are parsed in every form that their specifications allow."""
 
 import httpx
 import pytest

@@ -1,4 +1,4 @@
-"""Which rows of a list are units, and what copying does to identifiers."""
+"""Detection of non-member rows in imported member lists, and normalization of pasted names and identifiers."""
 
 import pytest
 from pydantic import TypeAdapter

@@ -1,4 +1,4 @@
-"""Which refusals are faults of the association's own mailbox."""
+"""Classification of SMTP errors as problems with the association's own mailbox."""
 
 import pytest
 

@@ -20,7 +20,7 @@ GOOD = "甲公司"
 
 
 def named(zh: str, en: str, person: str) -> InitiatingUnit | None:
-    """The initiating unit with these names. None if the founding rejects it."""
+    """Return an initiating unit with these names, or None if the founding rejects them."""
     unit = {
         "legal_name_zh": zh,
         "legal_name_en": en,

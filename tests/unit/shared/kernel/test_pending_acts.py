@@ -1,4 +1,4 @@
-"""Who can decide an act that needs two officers, and until when."""
+"""Permissions and deadlines for requests that need a second officer's approval."""
 
 from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
@@ -64,7 +64,7 @@ def test_the_author_of_a_public_act_agrees_after_the_term_and_nobody_after_it_ha
     [
         (date(2025, 9, 26), (), date(2025, 10, 10)),
         (date(2025, 9, 27), (), date(2025, 10, 10)),
-        # National Day takes six weekdays, and gives a Sunday and a Saturday.
+        # The National Day holiday covers six weekdays, and makes one Sunday and one Saturday working days.
         (date(2025, 9, 26), ("CN",), date(2025, 10, 16)),
     ],
 )

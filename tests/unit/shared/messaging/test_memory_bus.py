@@ -1,4 +1,4 @@
-"""The bus of one process, while its services start and end one after the other."""
+"""The in-process message bus while services start and stop one at a time."""
 
 import asyncio
 from collections.abc import Sequence
