@@ -1,9 +1,9 @@
-// Receives webhooks of Gongyue. Run it with the secret of your endpoint in the environment variable WEBHOOK_SECRET.
+// Example receiver for Gongyue webhooks. Set the environment variable WEBHOOK_SECRET to your endpoint's secret.
 // npm install standardwebhooks
 import { createServer } from "node:http";
 import { Webhook } from "standardwebhooks";
 
-const seen = new Set(); // use a database, because a webhook can come again after a restart
+const seen = new Set(); // use a database in production: a webhook can be redelivered after a restart
 
 createServer(async (request, response) => {
   const chunks = [];
@@ -25,5 +25,5 @@ createServer(async (request, response) => {
     seen.add(id);
     console.log(event.type, event.data.url);
   }
-  response.writeHead(204).end(); // at once; do longer work afterwards
+  response.writeHead(204).end(); // respond immediately, and do slow processing afterwards
 }).listen(Number(process.argv[2]), "127.0.0.1");
