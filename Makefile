@@ -1,4 +1,4 @@
-# `make demo` shows the suite, `make test` tests it; `make check` is what every change must pass.
+# `make demo` runs a demonstration and `make test` runs the fast tests. Every change must pass `make check`.
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
@@ -19,73 +19,73 @@ step = @printf '%s\n' '── $(1)'
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-# Images often forbid Python to keep compiled code. Each process that a test starts would compile everything again.
+# Container images often disable the bytecode cache, which makes each process that a test starts recompile everything.
 unexport PYTHONDONTWRITEBYTECODE
 
 ## Running ---------------------------------------------------------------------------------------
 
 .PHONY: try
-try: $(INSTALLED) ## serve an example association here until Ctrl-C (data in .gongyue)
+try: $(INSTALLED) ## run an example association locally until Ctrl-C (data in .gongyue)
 	@$(PYTHON) -m deploy.cli up --demo
 
 .PHONY: try-fresh
-try-fresh: $(INSTALLED) ## the same, but delete the example and begin with a new one
+try-fresh: $(INSTALLED) ## like `make try`, but reset the example data first
 	@$(PYTHON) -m deploy.cli up --fresh
 
 .PHONY: demo
-demo: $(INSTALLED) ## play the main job on a suite of its own, and end
+demo: $(INSTALLED) ## run a scripted demonstration on a temporary database, then exit
 	@$(PYTHON) -m deploy.cli demo
 
 .PHONY: pictures
-pictures: $(INSTALLED) ## take the pictures of the README and of “Help” (needs Chromium)
+pictures: $(INSTALLED) ## regenerate the screenshots in the README and the Help pages (needs Chromium)
 	@$(PYTHON) -m tests.support.pictures
 
 .PHONY: up
-up: $(INSTALLED) ## serve the suite here until Ctrl-C (data in .gongyue)
+up: $(INSTALLED) ## run all services locally until Ctrl-C (data in .gongyue)
 	@$(PYTHON) -m deploy.cli up
 
 ## Checking --------------------------------------------------------------------------------------
 
 .PHONY: check
-check: lint types imports test test-slow ## everything that CI runs
+check: lint types imports test test-slow ## run everything that CI runs
 
 .PHONY: lint
-lint: $(INSTALLED) ## ruff: rules and format
+lint: $(INSTALLED) ## check style and formatting with ruff
 	$(call step,lint)
 	@$(BIN)/ruff check --quiet .
 	@$(BIN)/ruff format --check --quiet .
 
 .PHONY: types
-types: $(INSTALLED) ## mypy --strict
+types: $(INSTALLED) ## check types with mypy --strict
 	$(call step,types)
 	@$(BIN)/mypy --no-error-summary
 
 .PHONY: imports
-imports: $(INSTALLED) ## who may import whom
+imports: $(INSTALLED) ## check the import rules in .importlinter
 	$(call step,imports)
 	@report=$$($(BIN)/lint-imports --no-logo 2>&1) || { printf '%s\n' "$$report"; exit 1; }
 
 .PHONY: test
-test: rabbitmq-if-possible ## the fast tests; `make test only=tests/e2e/pages workers=1` for some, fast or slow
+test: rabbitmq-if-possible ## run the fast tests; select fast or slow ones with `make test only=tests/e2e/pages workers=1`
 	$(call step,tests)
 	@$(PYTEST) $(if $(only),-m 'not soak' $(only),-m 'not slow and not soak' $(FAST))
 
 .PHONY: test-slow
-test-slow: rabbitmq-if-possible ## browser, installer, containers, cluster, crashes and long scenarios
+test-slow: rabbitmq-if-possible ## run the slow tests: browser, installer, containers, cluster, crashes and long scenarios
 	$(call step,slow tests)
 	@$(PYTEST) -m 'slow and not soak' $(only)
 
 .PHONY: soak
-soak: rabbitmq ## large sizes, long random runs and old releases; before each release
+soak: rabbitmq ## run the pre-release tests: large data sets, long random runs and old releases
 	$(call step,soak)
 	@$(PYTEST) --dist worksteal -m soak $(only)
 
 .PHONY: proof
-proof: $(INSTALLED) ## run docker-compose.yml, play the main job on it, break it (needs Docker)
+proof: $(INSTALLED) ## start docker-compose.yml, run the demonstration and inject failures (needs Docker)
 	@$(PYTHON) -m tests.e2e.compose.prove $(compose)
 
 .PHONY: bench
-bench: rabbitmq ## how fast it is against peers and limits; `make bench only=relay` for some
+bench: rabbitmq ## run the benchmarks; select some with `make bench only=relay`
 	$(call step,bench)
 	@$(PYTHON) -m tests.bench $(only)
 
@@ -100,23 +100,23 @@ rabbitmq-if-possible: $(INSTALLED)
 	$(call step,rabbitmq)
 	@sh tests/support/install_rabbitmq.sh >/dev/null 2>&1 || true
 
-## Writing ---------------------------------------------------------------------------------------
+## Generating ------------------------------------------------------------------------------------
 
 .PHONY: contracts
-contracts: $(INSTALLED) ## freeze the shapes of new events
+contracts: $(INSTALLED) ## record the schemas of new events
 	@$(PYTHON) -m tests.contract.freeze
 
 .PHONY: docs
-docs: $(INSTALLED) ## write the documents in docs/ that are made from code, .env.example, and the paths of the gateway
+docs: $(INSTALLED) ## regenerate the generated pages in docs/, .env.example and the gateway's routes
 	@$(PYTHON) -m tests.architecture.generate_docs
 	@$(PYTHON) -m deploy.gateway.upstreams
 
 .PHONY: migration
-migration: $(INSTALLED) ## print the next revision of a service: `make migration service=cases`
+migration: $(INSTALLED) ## print a new Alembic migration for a service: `make migration service=cases`
 	@$(PYTHON) -m tests.support.migrations services.$(service).service $(service)
 
 .PHONY: lock
-lock: $(INSTALLED) ## solve the dependencies of pyproject.toml anew, for here and for the images
+lock: $(INSTALLED) ## regenerate the lock files from pyproject.toml, for development and for the images
 	@$(BIN)/uv pip compile --quiet --universal --generate-hashes --no-header --extra dev --extra embedded --extra tracing \
 	    --python-version 3.11 --output-file requirements.lock $(upgrade) pyproject.toml
 	@$(BIN)/uv pip compile --quiet --universal --generate-hashes --no-header --no-annotate \
@@ -126,7 +126,7 @@ lock: $(INSTALLED) ## solve the dependencies of pyproject.toml anew, for here an
 ## The virtual environment -----------------------------------------------------------------------
 
 .PHONY: venv
-venv: $(INSTALLED) ## make .venv from requirements.lock
+venv: $(INSTALLED) ## create .venv from requirements.lock
 
 $(INSTALLED): requirements.lock
 	$(call step,virtual environment)

@@ -108,10 +108,8 @@ async def users_lacking_rights(management: str, vhost: str, services: Sequence[s
             rights = await _found(http, f"/api/permissions/{within}/{service}")
             of_topics = await _found(http, f"/api/topic-permissions/{within}/{service}") or []
             of_events = [topics for topics in of_topics if topics["exchange"] == EVENTS_EXCHANGE]
-            unlimited = {
-                "write": "",
-                "read": "",
-            }  # without topic permissions, all topics are allowed
+            # Without topic permissions, all topics are allowed.
+            unlimited = {"write": "", "read": ""}
             if not rights or not suffice(service, rights, (of_events or [unlimited])[0]):
                 lacking.append(service)
     return lacking

@@ -1,4 +1,4 @@
-# Prometheus beside the containers of docker-compose.yml:
+# Run Prometheus next to the containers of docker-compose.yml:
 #
 #   docker run --network gongyue_outside --volume ./deploy/monitoring:/etc/prometheus prom/prometheus
 global:

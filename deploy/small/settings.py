@@ -53,9 +53,8 @@ def _as_saved(content: bytes) -> str:
     try:
         return content.decode("utf-8-sig")
     except UnicodeDecodeError:
-        content.decode(
-            "gb2312"
-        )  # stricter check: other encodings often decode as rare GBK characters
+        # Stricter check: other encodings often decode as rare GBK characters.
+        content.decode("gb2312")
         return content.decode("gbk")
 
 

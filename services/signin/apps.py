@@ -67,9 +67,8 @@ class Apps:
     def find(self, holder: Holder) -> App | None:
         """Return the officer's current authenticator app, or None if there is no valid one."""
         app = self._read(holder)
-        if (
-            app is None or app.key != self._signer.key_id
-        ):  # the secret cannot be derived from another key
+        # The secret cannot be derived from another key.
+        if app is None or app.key != self._signer.key_id:
             return None
         return app if app.departures >= holder.departures else None
 

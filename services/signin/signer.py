@@ -148,9 +148,8 @@ class Signer:
         Only ``verify_proof`` accepts it. It expires after ``seconds``.
         """
         claims = {"aud": self.issuer, "sub": name, "exp": int(time.time()) + seconds}
-        claims["jti"] = secrets.token_urlsafe(
-            9
-        )  # unique, so that each session can be revoked separately
+        # Unique, so that each session can be revoked separately.
+        claims["jti"] = secrets.token_urlsafe(9)
         return jwt.encode(claims, PyJWK(self._jwk), headers={"typ": PROOF})
 
     def proven(self, proof: str, late_seconds: int = 0) -> str:

@@ -73,9 +73,8 @@ class Database:
     async def read(self) -> AsyncIterator[Reader]:
         """Yield a ``Reader`` in autocommit mode. Each statement sees the data committed before it started."""
         async with _connected(self.engine) as connection:
-            await connection.execution_options(
-                isolation_level="AUTOCOMMIT"
-            )  # skip BEGIN and COMMIT
+            # Skip BEGIN and COMMIT.
+            await connection.execution_options(isolation_level="AUTOCOMMIT")
             yield Reader(connection, self._zone)
 
     @asynccontextmanager

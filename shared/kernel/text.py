@@ -45,13 +45,8 @@ IGNORABLE: Final = "".join(
                 *range(0x200B, 0x200E),
                 *range(0x2060, 0x2065),
             ),  # zero-width characters
-            *(
-                0x61C,
-                0x200E,
-                0x200F,
-                *range(0x202A, 0x202E),
-                *range(0x2066, 0x206A),
-            ),  # bidi controls
+            # Bidi controls.
+            *(0x61C, 0x200E, 0x200F, *range(0x202A, 0x202E), *range(0x2066, 0x206A)),
             *range(0xFE00, 0xFE10),  # variation selectors, as in emoji
             *range(0xFDD0, 0xFDF0),  # noncharacters, which XML partly forbids
             *(plane * 0x10000 + last for plane in range(17) for last in (0xFFFE, 0xFFFF)),

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Makes sure the RabbitMQ server's files are on this machine, for tests/support/broker.py, which
-# runs nodes of its own. Never starts, enables, stops or otherwise touches the system's node.
+# runs its own nodes. Never starts, enables, stops or otherwise touches the system's node.
 # Exit status: 0 present or installed; 2 root is needed; 3 no apt-get here; else apt-get's.
 set -eu
 
@@ -63,7 +63,7 @@ if ! install_package; then
     install_package
 fi
 
-# The packages switch their services on for the next boot.
+# The packages enable their services at boot.
 update-rc.d rabbitmq-server disable >/dev/null
 if [ -n "$new_units" ] && command -v systemctl >/dev/null; then
     # shellcheck disable=SC2086 # one word per unit

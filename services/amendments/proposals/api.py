@@ -189,7 +189,9 @@ async def submit_proposal(body: SubmitProposal, ctx: CurrentProposalsContext) ->
     return await ctx.proposal(proposal.id, created=True)
 
 
-@router.get("", dependencies=[Depends(EVERYONE)], summary="Proposals", tags=[READING])
+@router.get(
+    "", dependencies=[Depends(EVERYONE)], summary="List amendment proposals", tags=[READING]
+)
 @declares(MemberNotNamed)
 async def list_proposals(
     ctx: CurrentProposalsContext,
@@ -391,7 +393,10 @@ async def list_own_votes(proposal_id: ProposalId, ctx: CurrentProposalsContext) 
 
 
 @votes_router.put(
-    "/{proposal_id}/vote", summary="Vote", tags=[VOTING], dependencies=[Depends(VOTERS)]
+    "/{proposal_id}/vote",
+    summary="Cast a vote on a proposal",
+    tags=[VOTING],
+    dependencies=[Depends(VOTERS)],
 )
 @declares(NotOnTheRoll, OfficerVotes, RosterNotReady, VotingClosed, VotingNotOpen)
 async def cast_vote(

@@ -190,7 +190,7 @@ async def submit_application(
     return ctx.application(application, created=True)
 
 
-@router.get("", dependencies=[Depends(SIGNED_IN)], summary="Applications")
+@router.get("", dependencies=[Depends(SIGNED_IN)], summary="List membership applications")
 async def list_applications(
     ctx: CurrentApplicationsContext,
     pager: CurrentPager,

@@ -250,7 +250,7 @@ class PublishErratum(Body):
     correction_en: Prose
 
 
-@router.get("", dependencies=[Depends(VISIBLE)], summary="Bulletins")
+@router.get("", dependencies=[Depends(VISIBLE)], summary="List member bulletins")
 async def list_bulletins(ctx: CurrentContext, pager: CurrentPager) -> Page[BulletinSummaryOut]:
     """Lists the bulletins, which report the register changes of each period, newest first."""
     return await pager.page(

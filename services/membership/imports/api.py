@@ -282,7 +282,7 @@ async def import_members(
     return ctx.created(await read_import(import_id, ctx))
 
 
-@router.get("", summary="Imports")
+@router.get("", summary="List member imports")
 async def list_imports(ctx: CurrentContext, pager: CurrentPager) -> Page[ImportOut]:
     """List the member imports of all registrars, newest first."""
     return await pager.page(ctx.db, store.ALL, lambda row: _import(row, ctx.url))

@@ -101,9 +101,8 @@ async def follow_days(tx: Transaction, event: DaysEntered) -> None:
         awaited = await reach.get_awaited(tx, id)
         last_day = moves[awaited.due_on]
         await set_last_day(tx, awaited.notice_id, last_day)
-        if (
-            circular.remind_on is not None
-        ):  # None means no reminders, for example for a blocked circular
+        # None means no reminders, for example for a blocked circular.
+        if circular.remind_on is not None:
             circular.remind_on = next_reminder(last_day, tx.today, rulebook)
             await circulars.save_circular(tx, circular)
             await ask_to_acknowledge(tx, circular, await reach.get_awaited(tx, id))

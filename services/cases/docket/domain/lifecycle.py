@@ -26,7 +26,8 @@ class Capacity(StrEnum):
     MEDIATOR = "mediator"
     MEDIATOR_POOL = "mediator_pool"  # all mediators, until one is assigned
     REPORTER = "reporter"
-    INFORMANT = "informant"  # receives questions and the answer like a reporter, but cannot object or withdraw
+    # Receives questions and the answer like a reporter, but cannot object or withdraw.
+    INFORMANT = "informant"
     REPORTED = "reported"  # the reported unit; it cannot see the report
     SCREENER = "screener"
     RESPONDENT = "respondent"
@@ -221,7 +222,7 @@ DISPUTE = Procedure("dispute", "dsp", "disputes", "dispute", DisputeStatus.CONSU
 )
 
 REPORT = Procedure("report", "rpt", "reports", "violation", ReportStatus.RECEIVED,
-    # | action   | from                              | to         | by               | visible to                | starts     | meets
+    # action       from                                to           by                 visible to                  starts       meets
     (A.FILING,     "",                                 "",          "reporter",        "organ reporter",           "screening", ""),
     (A.TIP,        "",                                 "",          "informant organ", "organ informant",          "screening", ""),
     (A.OPENING,    "received contested",               "opened",    "organ",           "organ reporter",           "",          "screening"),
@@ -237,7 +238,7 @@ REPORT = Procedure("report", "rpt", "reports", "violation", ReportStatus.RECEIVE
 )
 
 VIOLATION_CASE = Procedure("violation_case", "cas", "violation-cases", "violation", CaseStatus.INVESTIGATION,
-    # | action                | from                                           | to               | by            | visible to                  | starts                       | meets
+    # action                    from                                             to                 by              visible to                    starts                         meets
     (A.OPENING,                 "",                                              "",                "organ",        "organ",                      "investigation",               ""),
     (A.ASSIGNMENT,              AT_WORK,                                         "",                "organ",        "organ",                      "",                            ""),
     (A.SERVICE,                 "investigation",                                 "",                "investigator", SIDES,                        "response",                    ""),

@@ -211,9 +211,8 @@ async def carry_out(
     await add_exhibits(tx, matter.id, number, content.exhibits, in_dispute=in_dispute)
     rulebook = await rulebook_of(tx, matter)
     if matter.procedure is VIOLATION_CASE or instead:  # offers are tracked once accepted
-        lines = lines_in(
-            content.text, tx.today + timedelta(days=1)
-        )  # minutes begin with today's date
+        # Minutes begin with today's date.
+        lines = lines_in(content.text, tx.today + timedelta(days=1))
         await watch_lines(tx, matter.id, number, lines, rulebook)
     changed = deadlines_after(
         matter, action, content.payload, rulebook, tx.now, tx.zone, party=member_id
