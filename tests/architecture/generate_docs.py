@@ -1,6 +1,6 @@
 """Generates documents from the code. ``make docs`` runs it; do not edit the documents by hand.
 
-``docs/lifecycles.md`` comes from the transition tables, ``docs/notices.md`` from the templates and the published
+``docs/reference/lifecycles.md`` comes from the transition tables, ``docs/reference/notices.md`` from the templates and the published
 examples, ``.env.example`` from the settings, the list for ``/docs/changes`` from the released interface.
 """
 
@@ -32,7 +32,7 @@ def settings_classes() -> list[type[BaseSettings]]:
 
 
 OF_DELIVERY = {"endpoint", "group robot", "contact address", "delivery"}
-"""Lifecycles of notice delivery. They are not business procedures, so ``docs/lifecycles.md`` omits them."""
+"""Lifecycles of notice delivery. They are not business procedures, so ``docs/reference/lifecycles.md`` omits them."""
 
 
 def _lifecycles() -> Iterator[str]:
@@ -121,8 +121,8 @@ def _written(default: Any) -> str:
 
 
 DOCUMENTS: dict[str, Callable[[], Iterator[str]]] = {
-    "docs/lifecycles.md": _lifecycles,
-    "docs/notices.md": _notices,
+    "docs/reference/lifecycles.md": _lifecycles,
+    "docs/reference/notices.md": _notices,
     ".env.example": _environment,
     "shared/http/docs/pages/changes.json": changes_as_lines,
 }

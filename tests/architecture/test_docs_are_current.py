@@ -11,6 +11,7 @@ from tests.architecture.source_code import ROOT
 
 NAMED_FILE = re.compile(r"`((?:services|shared|deploy|docs|tests|unit|integration|e2e)/[\w./-]+)`")
 LINKED_FILE = re.compile(r"\]\((?!https?:)([^)#]+)")
+LINKED_SECTION = re.compile(r"\]\((?!https?:)([^)#]*)#([^)]+)\)")
 WRITTEN = [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md")]
 
 
@@ -33,6 +34,38 @@ def test_the_files_that_a_document_names_exist(document: Path) -> None:
 def test_the_pages_and_pictures_that_a_document_links_exist(document: Path) -> None:
     linked = LINKED_FILE.findall(document.read_text(encoding="utf-8"))
     assert [name for name in linked if not (document.parent / name).exists()] == []
+
+
+def anchors_in(document: Path) -> set[str]:
+    """Return the anchors that GitHub generates for the headings of a Markdown file."""
+    headings = re.findall(r"^#+ (.+)$", document.read_text(encoding="utf-8"), re.MULTILINE)
+    return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
+
+
+@pytest.mark.parametrize("document", WRITTEN, ids=lambda file: file.name)
+def test_linked_sections_exist(document: Path) -> None:
+    links = LINKED_SECTION.findall(document.read_text(encoding="utf-8"))
+    missing = [
+        f"{name}#{anchor}"
+        for name, anchor in links
+        if anchor not in anchors_in(document.parent / name if name else document)
+    ]
+    assert missing == []
+
+
+def test_each_page_is_in_an_index() -> None:
+    indexes = [ROOT / "ARCHITECTURE.md", *ROOT.glob("docs/**/README.md")]
+    listed = {
+        (index.parent / name).resolve()
+        for index in indexes
+        for name in LINKED_FILE.findall(index.read_text(encoding="utf-8"))
+    }
+    assert set(ROOT.glob("docs/*/**/*.md")) - listed == set()
+
+
+@pytest.mark.parametrize("page", ["docs/operating.md", "docs/small-server.md"])
+def test_pages_that_released_versions_refer_to_link_to_the_manual(page: str) -> None:
+    assert "](operations/" in (ROOT / page).read_text(encoding="utf-8")
 
 
 @pytest.mark.parametrize(("readme", "language"), [("README.md", "en"), ("README.zh-CN.md", "zh")])

@@ -10,8 +10,8 @@ import pytest
 from tests.architecture.source_code import ROOT, SERVICES, SOURCE_PACKAGES, subjects_of, tree_of
 
 CORE = ROOT / "ARCHITECTURE.md"
-PAGES = sorted(ROOT.glob("docs/architecture/*.md"))
-MAP = (ROOT / "docs" / "map.md").read_text(encoding="utf-8")
+PAGES = sorted(ROOT.glob("docs/design/*.md"))
+MAP = (ROOT / "docs/design/map.md").read_text(encoding="utf-8")
 STEPS = re.findall(r"^\| `(.+?)` \| `(.+?)` \|", MAP, re.MULTILINE)
 
 
@@ -52,7 +52,7 @@ def test_a_module_that_a_page_names_by_the_end_of_its_path_exists(page: Path) ->
 def test_each_page_is_linked_and_each_optional_feature_is_listed() -> None:
     core = CORE.read_text(encoding="utf-8")
     assert [page.name for page in PAGES if f"({page.relative_to(ROOT)})" not in core] == []
-    text = (ROOT / "docs" / "architecture" / "optional.md").read_text(encoding="utf-8")
+    text = (ROOT / "docs/design/optional.md").read_text(encoding="utf-8")
     features = ROOT.glob("services/*/optional/*/__init__.py")
     listed = re.findall(r"^\| `(services/\S+)` \|", text, re.MULTILINE)
     assert sorted(listed) == sorted(str(file.parent.relative_to(ROOT)) for file in features)

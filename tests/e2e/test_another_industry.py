@@ -28,7 +28,7 @@ WANG, LI, ZHAO = "wang@qingshan.example", "li@lvshui.example", "zhao@baiyun.exam
 TEXT = "第一条 本公约适用于茶叶的种植和贸易。\n第二条 成员如实标明茶叶的产第。\n第三条 本公约自公布之日起施行。"
 SECTORS = (("growing", "种植", "Growing"), ("trade", "贸易", "Trade"))
 ENGLISH, CHINESE = (
-    (ROOT / "docs" / f"another-industry{name}.md").read_text(encoding="utf-8")
+    (ROOT / f"docs/guides/another-industry{name}.md").read_text(encoding="utf-8")
     for name in ("", ".zh-CN")
 )
 

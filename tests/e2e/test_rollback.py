@@ -1,4 +1,4 @@
-"""Rolling back to a released commit and upgrading again, as in docs/operating.md, loses and duplicates no
+"""Rolling back to a released commit and upgrading again, as in docs/operations/containers.md, loses and duplicates no
 notification.
 """
 

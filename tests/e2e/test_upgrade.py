@@ -39,7 +39,8 @@ pytestmark = [pytest.mark.soak, pytest.mark.rabbit, pytest.mark.timeout(1800)]
 PER_SECOND = 5
 PROCESSES = 2
 (UPGRADE,) = re.findall(
-    r"```sh\n([^`]*git pull[^`]*)```", (ROOT / "docs" / "operating.md").read_text(encoding="utf-8")
+    r"```sh\n([^`]*git pull[^`]*)```",
+    (ROOT / "docs/operations/containers.md").read_text(encoding="utf-8"),
 )
 
 

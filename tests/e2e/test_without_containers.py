@@ -1,4 +1,4 @@
-"""Run the commands of ``docs/without-containers.md`` verbatim on an isolated machine."""
+"""Run the commands of ``docs/operations/without-containers.md`` verbatim on an isolated machine."""
 
 import asyncio
 import os
@@ -51,7 +51,7 @@ def in_background(command: re.Match[str]) -> str:
 
 def script() -> str:
     """Return the manual's commands as one shell script, which ends by fetching a portal page."""
-    text = (ROOT / "docs" / "without-containers.md").read_text(encoding="utf-8")
+    text = (ROOT / "docs/operations/without-containers.md").read_text(encoding="utf-8")
     hosts, prepare, run = BLOCK.findall(text)
     servers, count = SERVER.subn(in_background, run)
     assert count == SERVERS

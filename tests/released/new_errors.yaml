@@ -68,7 +68,7 @@ reasons:
       no_authority_key: [file_oversight_report, read_oversight_keys]
 
   - reason: >-
-      The two-person rule, which is in the upgrade notes of docs/releases.md. The last three answer a request that already waits.
+      The two-person rule, which is in the upgrade notes of docs/reference/releases.md. The last three answer a request that already waits.
     codes:
       awaits_second_officer: [approve_application, import_text, issue_interpretation]
       changed_since: [approve_application, import_text, issue_interpretation]
@@ -76,7 +76,7 @@ reasons:
       second_officer_needed: [approve_application, import_text, issue_interpretation]
 
   - reason: >-
-      In the upgrade notes of docs/releases.md: one person who acts for both sides must add a `text`.
+      In the upgrade notes of docs/reference/releases.md: one person who acts for both sides must add a `text`.
     codes:
       acts_for_both_sides: [accept_offer]
 

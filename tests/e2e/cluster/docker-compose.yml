@@ -1,4 +1,4 @@
-# The servers of docs/cluster.md, for test_cluster.py. Compose runs them, too.
+# The servers of docs/operations/cluster.md, for test_cluster.py. Compose runs them, too.
 
 x-postgres: &postgres
   image: postgres:18.6-bookworm

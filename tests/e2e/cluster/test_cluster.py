@@ -1,4 +1,4 @@
-"""Runs the commands of ``docs/cluster.md`` verbatim, then kills the first PostgreSQL and RabbitMQ servers to test
+"""Runs the commands of ``docs/operations/cluster.md`` verbatim, then kills the first PostgreSQL and RabbitMQ servers to test
 failover.
 """
 
@@ -20,7 +20,7 @@ pytestmark = [pytest.mark.rabbit, pytest.mark.timeout(900)]
 FOLDER = Path(__file__).parent
 BLOCK = re.compile(r"^```(?:sh|text)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 ADMIT, COPY, WAIT, URLS, TAKE_OVER, JOIN, GROW, HAPROXY = BLOCK.findall(
-    (ROOT / "docs" / "cluster.md").read_text(encoding="utf-8")
+    (ROOT / "docs/operations/cluster.md").read_text(encoding="utf-8")
 )
 PASSWORD = "REPLICA_PASSWORD='one that is long'\n"
 QUEUES = 8
@@ -29,7 +29,7 @@ SECONDS = 20
 
 
 class Servers:
-    """The servers described in ``docs/cluster.md``, one container each."""
+    """The servers described in ``docs/operations/cluster.md``, one container each."""
 
     def __init__(self, machine: Machine, folder: Path) -> None:
         self._machine, self._folder = machine, folder

@@ -1,6 +1,6 @@
 # Differences between a release and today's code that these tests accept. `where` has shell patterns for the lines that a failing
 # test prints. A difference is acceptable only if it is an addition, a corrected wrong result, or in the upgrade notes of
-# docs/releases.md.
+# docs/reference/releases.md.
 
 answers:
   - releases: &all [aa3fd47, 1e62f0d, 4706886b]

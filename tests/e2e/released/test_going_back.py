@@ -99,7 +99,9 @@ async def test_the_example_association_goes_back_and_upgrades_again(
     issuer = DevelopmentIssuer(None, issuer=OWN_ISSUER, environment="development")
     member = Saved(example).unit_with_webhooks()
     async with running_world(services, parts=NO_WEBHOOKS, issuer=issuer) as today:
-        await eventually(lambda: has_sent_all_events(today))  # as docs/operating.md requires
+        await eventually(
+            lambda: has_sent_all_events(today)
+        )  # as docs/operations/containers.md requires
     await fresh_topology(rabbit.url, [service.name for service in services])
     async with serving_release(code, services, issuer, rabbit.url) as release:
         reads = read_all(release, commit, headers_by_role(issuer, example))

@@ -33,7 +33,7 @@ Dialogue = Sequence[tuple[str, Answer]]
 
 def commands_in(page: str) -> list[str]:
     """Return the ``sudo`` commands on a manual page, from code blocks and inline code."""
-    text = (ROOT / "docs" / page).read_text(encoding="utf-8")
+    text = (ROOT / "docs/operations" / page).read_text(encoding="utf-8")
     return ["".join(found) for found in re.findall(r"^(sudo .*)$|`(sudo [^`]*)`", text, re.M)]
 
 

@@ -297,7 +297,7 @@ async def restore_the_lost_server(office: Office, sheet: str, register: tuple, a
 
 
 async def come_from_containers(office: Office, folder: Path) -> None:
-    manual = (ROOT / "docs" / "operating.md").read_text(encoding="utf-8")
+    manual = (ROOT / "docs/operations/containers.md").read_text(encoding="utf-8")
     (command,) = re.findall(r"^sudo gongyue-server restore .*$", manual, re.MULTILINE)
     for name in ("backup.zip", ".env", "sign-in.tar"):
         office.server.put(f"/home/office/{name}", (folder / name).read_bytes())

@@ -1,4 +1,4 @@
-"""People read the words of an office. docs/glossary.md has their names in the API."""
+"""People read the words of an office. docs/reference/glossary.md has their names in the API."""
 
 import ast
 import re

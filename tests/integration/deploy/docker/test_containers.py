@@ -1,4 +1,4 @@
-"""Run the commands of ``docs/operating.md`` verbatim: installation, first sign-in, backup and restore.
+"""Run the commands of ``docs/operations/containers.md`` verbatim: installation, first sign-in, backup and restore.
 
 This verifies that each container in ``docker-compose.yml`` starts with the settings that Compose gives it.
 """
@@ -31,7 +31,7 @@ SETTINGS = {
     "NOTIFICATIONS_MAIL_FROM": "office@association.cn",
     "CASES_AUTHORITY_KEY": "ab" * 32,
 }
-MANUAL = (ROOT / "docs" / "operating.md").read_text(encoding="utf-8")
+MANUAL = (ROOT / "docs/operations/containers.md").read_text(encoding="utf-8")
 COPY, FILL, START, CHECK = re.findall(r"```sh\n(.*?)```", MANUAL, re.DOTALL)[0].splitlines()
 (CRONTAB,) = re.findall(r"```text\n(30 2 .*)\n```", MANUAL)
 (SAVE_KEYS,) = re.findall(r"^.* issuer tar --create .*$", MANUAL, re.MULTILINE)

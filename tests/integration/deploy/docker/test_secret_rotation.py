@@ -1,4 +1,4 @@
-"""Every secret of a deployment can be rotated with the commands in ``docs/secrets.md``."""
+"""Every secret of a deployment can be rotated with the commands in ``docs/operations/secrets.md``."""
 
 import re
 import shutil
@@ -16,7 +16,7 @@ from tests.architecture.source_code import ROOT
 from tests.integration.deploy.docker.test_compose_file import make_env
 from tests.support.containers import Machine
 
-MANUAL = (ROOT / "docs" / "secrets.md").read_text(encoding="utf-8")
+MANUAL = (ROOT / "docs/operations/secrets.md").read_text(encoding="utf-8")
 OF_VOLUMES = re.findall(r"`(docker compose exec [^`]+)`, then `([^`]+)`", MANUAL)
 NEW_SECRETS = "sh deploy/docker/new-secrets"
 OF_ADMINISTRATORS = {"POSTGRES_PASSWORD": "migrate", "RABBITMQ_PASSWORD": "topology"}
